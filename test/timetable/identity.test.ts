@@ -453,9 +453,12 @@ describe('a through train', () => {
     );
   });
 
-  it('gets no second part that overlaps the one on sale', async () => {
+  it('sells only the rest of a second part that overlaps the one on sale', async () => {
     const railway = await railwayWith(overlapping.slice(0, 1));
-    expect(outcome(await railway.import({ trips: overlapping }))).toBe('');
+    expect(await railway.import({ trips: overlapping })).toMatchObject({
+      published: 1,
+      shared: [{ outcome: 'shortened', lost: [{ from: ['Stop B'], to: ['Stop D'] }] }],
+    });
   });
 });
 

@@ -6,9 +6,11 @@ import {
   type RailkvClient,
   RailkvError,
   type RunDetail,
+  type RunKey,
   type RunPlan,
   type RunSummary,
 } from '../../src/client/index.js';
+import { isServed } from '../../src/railway/timetable/publish/plan-difference.js';
 import { type PublishValues, publishPlan } from '../../src/railway/timetable/publish/publish-plan.js';
 import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
 import type { Tally } from '../../src/railway/timetable/publish/tally.js';
@@ -108,14 +110,16 @@ export class RailwayInMemory {
         ),
     },
     kv: {
-      scan: () =>
+      scan: ({ from = '', to = '\uffff' } = {}) =>
         each(
-          [...this.keys].map(([key, value]) => ({
-            key,
-            value: Buffer.from(value),
-            text: value,
-            revision: 1,
-          })),
+          [...this.keys]
+            .filter(([key]) => key >= from && key < to)
+            .map(([key, value]) => ({
+              key,
+              value: Buffer.from(value),
+              text: value,
+              revision: 1,
+            })),
         ),
       put: async (key, value) => {
         this.keys.set(key, String(value));
@@ -143,11 +147,21 @@ export class RailwayInMemory {
     for (const { run, plan } of differing) this.runs.set(nameOf(run), plan);
   }
 
-  /** Describes the runs of a date, such as `main 101: A B`. */
+  cancel(runs: readonly RunKey[]): void {
+    for (const name of runs.map(nameOf)) this.runs.set(name, { ...this.runs.get(name)!, cancelled: true });
+  }
+
+  /** Describes the runs of a date, such as `main 101: A B`. A stop that is closed to passengers is left out. */
   on(date = DEFAULTS.from): string[] {
     return [...this.runs.values()]
       .filter(({ run }) => run.date === date)
-      .map(({ run, stops }) => `${run.line} ${run.train}: ${stops.map(({ station }) => station).join(' ')}`);
+      .map(
+        ({ run, stops }) =>
+          `${run.line} ${run.train}: ${stops
+            .filter(isServed)
+            .map(({ station }) => station)
+            .join(' ')}`,
+      );
   }
 }
 

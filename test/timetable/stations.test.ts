@@ -297,18 +297,6 @@ describe('cities', () => {
 });
 
 it.each([
-  ['divide', 'A 480, B 500, C 540', 'A 480, B 500, D 550'],
-  ['merge', 'C 400, A 480, B 500', 'D 410, A 480, B 500'],
-])('publishes and reports trips with one number that %s', async (_, one, other) => {
-  const feed = {
-    trips: [trip('R', one), { ...trip('R', other), id: 'branch' }, { ...trip('R', other), id: 'copy' }],
-  };
-  const railway = await imported({ trips: feed.trips.slice(0, 1) });
-  expect(await railway.import(feed)).toMatchObject({ ...UNCHANGED, published: 1 });
-  expect(await warningsOf(feed, 'SHARED_SECTION')).toHaveLength(1);
-});
-
-it.each([
   [['B 550, C 600'], []],
   [['X 550, C 600'], ['another station']],
   [['B 10, C 60'], ['next service date']],

@@ -60,7 +60,7 @@ it.each([
   const [feed, options] = [{ trips: [trip] }, { from, isWhole: false }];
   const report = renderTally(await railway.import(feed, options));
   expect(report).toContain(`${name} matches main 101 2026-12-02`);
-  expect(report).toMatch(new RegExp(`only ${from} with --match '?${name}=new`));
+  expect(report).toMatch(new RegExp(`import it with --match '?${name}=new`));
   expect(report).not.toContain('on sale');
   expect(
     (await railway.import(feed, { ...options, decisions: new Map([[name, undefined]]) })).published,

@@ -20,7 +20,6 @@ export type FindingCode =
   | 'NO_TRAIN_NUMBER'
   | 'IGNORED_TRANSFER'
   | 'DROPPED_LINK'
-  | 'SHARED_SECTION'
   | 'SHARED_NAME'
   | 'NO_SERVICE'
   | 'UNUSED_LAYOUT_RULE'

@@ -452,7 +452,7 @@ describe('a run that cannot be sold is refused with its reason', () => {
     expect(plan.findings).toMatchObject([{ code: 'NOTHING_TO_PUBLISH' }]);
   });
 
-  it('a train that is listed twice, even on two lines; the first in trips.txt is kept', async () => {
+  it('a train that is listed twice, even on two lines; the trip with the most stations is kept', async () => {
     const trips = `${String(GOOD_FEED['trips.txt'])}west,once,t5,ICE5\nnorth,once,t6,ICE5\n`;
     const times = `${String(GOOD_FEED['stop_times.txt'])}t5,22:00:00,22:00:00,K,1\nt5,24:00:00,24:01:00,D,2\nt5,26:05:00,26:05:00,B,3\nt6,22:00:00,22:00:00,K,1\nt6,26:05:00,26:05:00,B,2\n`;
     const plan = await planOf({ 'trips.txt': trips, 'stop_times.txt': times });
@@ -461,12 +461,12 @@ describe('a run that cannot be sold is refused with its reason', () => {
         reason: 'NUMBER_TAKEN',
         count: 2,
         examples: [
-          { line: 'west', train: 'ICE5', date: '2026-12-06', trip: 't5', fileLine: 5 },
+          { line: 'west', train: 'ICE3/ICE5', date: '2026-12-06', trip: 't2', fileLine: 3 },
           { line: 'north', train: 'ICE5', date: '2026-12-06', trip: 't6', fileLine: 6 },
         ],
       },
     ]);
-    expect(plan.refused[0]?.examples[0]?.message).toMatch(/^trip t2 \(trips.txt:3\) is the same train/);
+    expect(plan.refused[0]?.examples[0]?.message).toMatch(/^trip t5 \(trips.txt:5\) is the same train/);
   });
 });
 

@@ -231,11 +231,11 @@ class Planner {
   }
 
   plan(): TimetablePlan {
-    const { options, findings, timezone, lineIds } = this.#input;
+    const { options, findings, timezone, lineIds, throughTrains } = this.#input;
     const wanted = options.lines === undefined ? undefined : new Set(options.lines);
     this.#placeTrains(wanted);
     for (const date of this.#dates) this.#nameRunsOf(date);
-    this.#input.throughTrains.report(
+    throughTrains.report(
       this.#dates.map(({ runs }) => runs.map(({ trip }) => trip)),
       findings,
     );
@@ -246,13 +246,10 @@ class Planner {
     function* trips(): IterableIterator<PlannedTrip> {
       for (const { feedDate, date, dayStartMs: start, runs } of dates)
         for (const each of runs) {
-          const plan = (named: Named): PlannedRun =>
-            runOf(
-              named,
-              { line: published(named.trip.route.line), train: named.train, date },
-              start,
-              timezone,
-            );
+          const plan = (named: Named): PlannedRun => {
+            const run = { line: published(named.trip.route.line), train: named.train, date };
+            return runOf(named, run, start, timezone, throughTrains.vehiclesOf(named.trip));
+          };
           const { id, number, repeated, sequences, parts, route, stopIds } = each.trip;
           const whole = {
             planned: plan(each),
@@ -362,7 +359,7 @@ class Planner {
   #nameRunsOf(date: { date: string; planned: Planned[]; runs: readonly Named[] }): void {
     const { named, twice } = nameRuns(date.planned);
     for (const { trip, as } of twice) {
-      const message = `trip ${as.id} (trips.txt:${as.fileLine}) is the same train on ${date.date}: same ${trip.number === '' ? '' : 'number, '}stations and times`;
+      const message = `trip ${as.id} (trips.txt:${as.fileLine}) is the same train on ${date.date}: it has ${trip.number === '' ? '' : 'the same number, and '}every station of this trip at the same time`;
       const problem: TripProblem = {
         reason: 'NUMBER_TAKEN',
         file: 'trips.txt',
@@ -409,16 +406,15 @@ class Planner {
     const toS = parts?.at(-1)?.trip.span.toS ?? span.toS;
     // A bus may have the number of a train, so it stands only for a run of its own line.
     const scope = modes.includes(route.mode) ? '' : publishedId(railway)(route.line);
+    // The number of a duplicate stands for the trip that is planned. Its times count, because older versions may have published it.
+    const numbers = problem.reason === 'NUMBER_TAKEN' && number !== '' ? [] : numbersOf(train);
     const keys = [
-      ...numbersOf(train).map((each) => `number ${each}\n${scope}`),
+      ...numbers.map((each) => `number ${each}\n${scope}`),
       `from ${span.fromS} to ${toS}`,
       // A faulty trip may have lost one of its ends.
       ...(number === '' && trip.problem !== undefined ? [`from ${span.fromS}`, `to ${toS}`] : []),
     ];
-    // `#leftOut` records the trains that have no planned run. A rejected duplicate with a number is not added, because its
-    // other trip is planned. Older versions published a duplicate without a number, and its passengers still travel.
-    if (problem.reason !== 'NUMBER_TAKEN' || number === '')
-      for (const date of dates) for (const key of keys) this.#leftOut.add(`${date} ${key}`);
+    for (const date of dates) for (const key of keys) this.#leftOut.add(`${date} ${key}`);
     this.#refusals.add({ ...problem, line: route.line, train, date: dates[0] ?? '', trip: id }, dates.length);
   }
 
@@ -450,11 +446,15 @@ class Planner {
   }
 }
 
-const layoutKey = ({ route, train }: FeedTrip, lineIds: PlannerInput['lineIds']): LayoutQuery => ({
+const layoutKey = (
+  { route, train, stations, stopIds }: FeedTrip,
+  lineIds: PlannerInput['lineIds'],
+): LayoutQuery => ({
   line: route.line,
   lineIds: lineIds.get(route.line),
   route: route.id,
   train,
+  stations: [...stations.map(({ name }) => name), ...stopIds],
 });
 
 function datesAdvice({ first, last }: { first: string; last: string }, today: string): string {
@@ -463,7 +463,13 @@ function datesAdvice({ first, last }: { first: string; last: string }, today: st
   return first > today ? `pass --from ${first}` : `choose other dates up to ${last} with --from and --days`;
 }
 
-function runOf({ trip, layout, train }: Named, run: RunKey, start: number, timezone: string): PlannedRun {
+function runOf(
+  { trip, layout, train }: Named,
+  run: RunKey,
+  start: number,
+  timezone: string,
+  vehicles: readonly string[],
+): PlannedRun {
   const stops = trip.stations.map(({ code, name, timezone: stopTimezone }, at) => ({
     station: code,
     name,
@@ -473,7 +479,14 @@ function runOf({ trip, layout, train }: Named, run: RunKey, start: number, timez
     ...trip.labels[at],
     ...(stopTimezone && stopTimezone !== timezone && { timezone: stopTimezone }),
   }));
-  const plan = { run, stops, coaches: layout.coaches, dayStartMs: start, timezone };
+  const plan = {
+    run,
+    stops,
+    coaches: layout.coaches,
+    dayStartMs: start,
+    timezone,
+    ...(vehicles.length > 0 && { vehicles }),
+  };
   const alsoCalled = [trip.train, trip.plainName].filter((name) => name !== train);
   return alsoCalled.length === 0 ? plan : { ...plan, alsoCalled };
 }

@@ -3,53 +3,44 @@
  * trains of a line share a number on one date, each gets its trip_id as a suffix (`SN Express/t2`) and can be found by either
  * part.
  *
- * Two trips count as one train listed twice if they have the same number, and have the same times at two or more stations. This
- * applies even if they are on different lines. Trips without a number must be alike in all their stations and times.
- * Only the first trip is kept, because publishing both would sell each seat twice. Trips that take different branches are two trains.
+ * A trip is left out if another trip of the same train covers it, even on another line, because publishing both would sell each seat
+ * twice. Trips that overlap without covering each other are portions of one train, which match/portions.ts separates.
  */
 
-import { append } from '../../env/lists.js';
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
-import { diverge, sharedCalls } from './shared-sections.js';
+import { groupBy } from './group-by.js';
+import type { SeatLayout } from './layout/seat-layouts.js';
 import type { FeedTrip } from './trips.js';
 
 interface OfTrip {
   readonly trip: FeedTrip;
+  readonly layout: SeatLayout;
 }
 
 export interface RunNames<T extends OfTrip> {
   readonly named: readonly (T & { readonly train: string })[];
-  /** The duplicate trips, each with the earlier trip (`as`) that it repeats. */
+  /** The duplicate trips, each with the trip (`as`) that has all its rides. */
   readonly twice: readonly { readonly trip: FeedTrip; readonly as: FeedTrip }[];
 }
 
 /** @param planned The runs of one date, in the order of trips.txt. */
 export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
-  const byNumber = new Map<string, FeedTrip[]>();
-  const onLine = new Map<string, number>();
-  const twice: { trip: FeedTrip; as: FeedTrip }[] = [];
-  const branches = new Set<FeedTrip>();
-  const kept = planned.filter(({ trip }) => {
-    const numbers = [...numbersOf(trip.train), ...(trip.number === '' ? [callsOf(trip)] : [])];
-    const together = numbers
-      .flatMap((number) => byNumber.get(number) ?? [])
-      .filter((other) => sharedCalls(trip, other).length > 0);
-    // Older versions dropped the branches. A trip that overlaps only those is kept, because it may already be on sale.
-    if (together.some((other) => !branches.has(other))) branches.add(trip);
-    const as = branches.has(trip) ? together.find((other) => !diverge(trip, other)) : undefined;
-    if (as !== undefined) {
-      twice.push({ trip, as });
-      return false;
-    }
-    for (const number of numbers) append(byNumber, number, trip);
-    for (const key of keysOf(trip)) onLine.set(key, 1 + (onLine.get(key) ?? 0));
-    return true;
-  });
+  const related = groupBy(planned, ({ trip }) => identitiesOf(trip));
+  const covered = new Map<T, T>();
+  for (const each of planned) {
+    const as = identitiesOf(each.trip)
+      .flatMap((identity) => related.get(identity) ?? [])
+      .find((other) => other !== each && replaces(other, each));
+    if (as !== undefined) covered.set(each, as);
+  }
+  const twice = [...covered].map(([{ trip }, as]) => ({ trip, as: as.trip }));
+  const kept = planned.filter((each) => !covered.has(each));
+  const onLine = groupBy(kept, ({ trip }) => keysOf(trip));
   const taken = new Set<string>();
   const named = kept.map((each) => {
     const { trip } = each;
-    const isAlone = keysOf(trip).some((key) => onLine.get(key) === 1);
+    const isAlone = keysOf(trip).some((key) => onLine.get(key)?.length === 1);
     const train = isAlone ? trip.train : disambiguatedName(trip, taken);
     taken.add(`${trip.route.line}\n${train}`);
     return { ...each, train };
@@ -57,8 +48,41 @@ export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
   return { named, twice };
 }
 
-const callsOf = ({ stations, times }: FeedTrip): string =>
-  `${stations.map(({ code }) => code).join('\n')}\n${times.join()}`;
+/** Trips without a number are known to be one train only if they are alike in all their stations and times. */
+const identitiesOf = ({ train, number, stations, times }: FeedTrip): readonly string[] =>
+  number === '' ? [`${stations.map(({ code }) => code).join('\n')}\n${times.join()}`] : numbersOf(train);
+
+/** Whether one trip makes another of its train needless. Of two equal trips, the first in trips.txt is kept. */
+function replaces(one: OfTrip, other: OfTrip): boolean {
+  if (!covers(one.trip, other.trip)) return false;
+  const [own, others] = [one.layout.coaches, other.layout.coaches];
+  // Through coaches are listed as a trip of their own, and keep their own run if the layout file numbers them apart.
+  if (own.length > 0 && !own.some(({ number }) => others.some((coach) => coach.number === number)))
+    return false;
+  return one.trip.fileLine < other.trip.fileLine || !covers(other.trip, one.trip);
+}
+
+/** Whether a trip has every call of another at the same time, and allows boarding and alighting wherever the other does. */
+function covers(long: FeedTrip, short: FeedTrip): boolean {
+  if (long.times[0]! > short.times[1]! || long.times.at(-1)! < short.times.at(-2)!) return false;
+  let last = -1;
+  return short.stations.every(({ code }, at) => {
+    last = long.stations.findIndex(
+      (station, each) =>
+        each > last &&
+        station.code === code &&
+        (long.times[2 * each] === short.times[2 * at] ||
+          long.times[2 * each + 1] === short.times[2 * at + 1]),
+    );
+    const allows = (use: 'boarding' | 'alighting'): boolean =>
+      long.uses[last]?.[use] !== 'none' || short.uses[at]?.[use] === 'none';
+    return (
+      last >= 0 &&
+      (at === short.stations.length - 1 || allows('boarding')) &&
+      (at === 0 || allows('alighting'))
+    );
+  });
+}
 
 const keysOf = ({ train, route }: FeedTrip): string[] =>
   numbersOf(train).map((number) => `${route.line}\n${number}`);

@@ -6,18 +6,16 @@
  * feed says that they are one train. The same block_id alone does not say so, because a vehicle often continues as another service.
  */
 
+import { SAME_TIME_S } from '../../rules/trains/shared-seats.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
-import { overlappingTrains } from './shared-sections.js';
 import { transferRows } from './transfers.js';
 import type { FeedTrip } from './trips.js';
 
 /** Without an in-seat transfer, a train that waits longer than this at the end of a trip does not continue. */
 const WAIT_S_MAX = 3_600;
-/** The times of overlapping trips may differ by this much at their common stations. */
-const OVERLAP_SHIFT_S_MAX = 120;
 
 export interface LinkableTrip {
   readonly id: string;
@@ -104,7 +102,7 @@ function overlapOf(from: LinkableTrip, to: LinkableTrip): number | undefined {
   );
   const shiftS = (at: number): number => Math.abs((to.times[at] ?? 0) - (from.times[2 * start + at] ?? 0));
   // Compare from the departure at the first common station to the arrival at the last one.
-  for (let at = 1; at < 2 * overlap - 1; at += 1) if (shiftS(at) > OVERLAP_SHIFT_S_MAX) return undefined;
+  for (let at = 1; at < 2 * overlap - 1; at += 1) if (shiftS(at) > SAME_TIME_S) return undefined;
   const leavesLater = (to.times[2 * overlap - 1] ?? 0) >= (from.times[from.times.length - 2] ?? 0);
   return continues && leavesLater ? overlap : undefined;
 }
@@ -112,6 +110,7 @@ function overlapOf(from: LinkableTrip, to: LinkableTrip): number | undefined {
 /** Joins the trips of each date. A train that divides, or that two trains merge into, stays in parts. */
 export class ThroughTrains {
   readonly #links: readonly Link<FeedTrip>[];
+  readonly #overlapping: ReadonlyMap<FeedTrip, readonly Link<FeedTrip>[]>;
   /** The joined trips by the ids of their parts, so that a train is the same object on every date. */
   readonly #joined = new Map<string, FeedTrip>();
 
@@ -123,6 +122,15 @@ export class ThroughTrains {
       trips.filter(({ problem, repeated }) => problem === undefined && !repeated),
       transfers,
     );
+    this.#overlapping = groupBy(this.#links, ({ from, to, overlap }) => (overlap > 1 ? [from, to] : []));
+  }
+
+  /** Returns a key for each block of the train, and for each link to an overlapping trip. Trains with a common key are one vehicle. */
+  vehiclesOf(train: FeedTrip): string[] {
+    return (train.parts ?? [{ trip: train }]).flatMap(({ trip }) => [
+      ...(trip.block === '' ? [] : [`block ${trip.block}`]),
+      ...(this.#overlapping.get(trip) ?? []).map(({ from, to }) => `link ${from.id}\n${to.id}`),
+    ]);
   }
 
   /** @param trips The trips of one date. */
@@ -145,11 +153,10 @@ export class ThroughTrains {
   }
 
   /**
-   * Warns once of each in-seat transfer that joins no trips, and of each pair of separate trains that run together.
+   * Warns once of each in-seat transfer that joins no trips.
    * @param dates The trains that are published on each date.
    */
   report(dates: readonly (readonly FeedTrip[])[], findings: Findings): void {
-    const overlaps = new Map<string, readonly [FeedTrip, FeedTrip]>();
     const divided = new Set<string>();
     const running = new Set<string>();
     for (const trains of dates) {
@@ -159,29 +166,11 @@ export class ThroughTrains {
         ),
       );
       for (const { id } of trainOf.keys()) running.add(id);
-      const pairs = [...overlappingTrains(trains)];
-      for (const { from, to, overlap } of this.#links) {
+      for (const { from, to } of this.#links) {
         const [one, other] = [trainOf.get(from), trainOf.get(to)];
-        if (one === undefined || other === undefined || one === other) continue;
-        divided.add(`${from.id}\n${to.id}`);
-        if (overlap > 1) pairs.push([one, other]);
+        if (one !== undefined && other !== undefined && one !== other) divided.add(`${from.id}\n${to.id}`);
       }
-      for (const pair of pairs)
-        overlaps.set(
-          pair
-            .map(({ id }) => id)
-            .sort()
-            .join('\n'),
-          pair,
-        );
     }
-    for (const [one, other] of overlaps.values())
-      findings.warn(
-        'SHARED_SECTION',
-        'trips.txt',
-        other.fileLine,
-        `trips ${one.id} and ${other.id} run together for a part of their way, and each sells its own seats: if they are one train that divides or merges, give each only its own coaches in the layout file`,
-      );
     this.#reportLinks(running, divided, findings);
   }
 

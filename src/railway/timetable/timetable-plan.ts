@@ -109,6 +109,8 @@ export interface PlannedDate {
 export interface PlannedRun extends RunPlan {
   /** Other names under which an earlier import may have published this train. */
   readonly alsoCalled?: readonly string[];
+  /** The blocks and links of the train. Trains that have one in common are one vehicle, whatever their numbers. */
+  readonly vehicles?: readonly string[];
 }
 
 /** A run with the identifiers by which a realtime feed refers to it. */

@@ -16,7 +16,13 @@ export const UNAMENDED_KEYS = {
   to: 'railkv-timetable/unamended0',
 } as const;
 
-export type RecordKeys = typeof AMBIGUOUS_KEYS | typeof UNAMENDED_KEYS;
+/** The portions of a train that have the same coaches. */
+export const SHARED_SEATS_KEYS = {
+  from: 'railkv-timetable/shared-seats/',
+  to: 'railkv-timetable/shared-seats0',
+} as const;
+
+export type RecordKeys = typeof AMBIGUOUS_KEYS | typeof UNAMENDED_KEYS | typeof SHARED_SEATS_KEYS;
 
 const schema = z.object({ line: z.string(), date: z.string(), count: z.number(), example: z.string() });
 export type AmbiguousTrains = z.output<typeof schema>;

@@ -1,11 +1,14 @@
 /** Formats the results of an import as text and JSON, with the next step. */
 
 import type { RunKey } from '../../../client/index.js';
-import { describeAmbiguity } from '../../../railway/timetable/match/ambiguity-record.js';
+import { groupBy } from '../../../railway/timetable/group-by.js';
+import { describeAmbiguity, describeShared } from '../../../railway/timetable/match/ambiguity-record.js';
+import { needsAction, type SharedSeats } from '../../../railway/timetable/match/portions.js';
 import { IMPORT_REASON } from '../../../railway/timetable/publish/plan-difference.js';
 import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
+import { SEPARATE_COACHES } from '../../../rules/trains/shared-seats.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Json } from '../../output/json.js';
@@ -22,6 +25,14 @@ export const matchesCancelledJson = ({ matchesCancelled }: Tally): { matchesCanc
         })),
       }
     : {};
+
+export const sharedJson = (shared: readonly SharedSeats[]): Json[] =>
+  shared.map(({ run, others, lost, ...rest }) => ({
+    run: { ...run },
+    others: others.map((each) => ({ ...each })),
+    ...rest,
+    lost: lost.map(({ from, to }) => ({ from: [...from], to: [...to] })),
+  }));
 
 export function tallyJson(tally: Tally) {
   return {
@@ -44,6 +55,7 @@ export function tallyJson(tally: Tally) {
       run: { ...run },
       candidates: candidates.map((each) => ({ ...each })),
     })),
+    sharedSeats: sharedJson(tally.shared),
     refused: refusedRuns(tally),
     refusals: [...tally.refused.values()].map((each) => ({ ...each })),
     left: tally.left,
@@ -103,13 +115,12 @@ export function renderCounts(tally: Tally): string {
   ].join('');
 }
 
-/** The advice names one date, because on a date on which the run is not cancelled, the same --match would sell its seats twice. */
 export const renderMatchesCancelled = ({ matchesCancelled }: Tally): string =>
   renderRuns(
     'not published, because the train matches a cancelled run',
     matchesCancelled.map(
       ({ run, cancelled }) =>
-        `${run.train} matches ${nameOf(cancelled)}. If it is a replacement, import only ${run.date} with --match ${shellWord(`${run.train}=new`)}`,
+        `${run.train} matches ${nameOf(cancelled)}. If it is a replacement, import it with --match ${shellWord(`${run.train}=new`)}`,
     ),
   );
 
@@ -123,8 +134,26 @@ export const renderAmbiguous = ({ ambiguous }: Tally): string =>
     ambiguous.map(describeAmbiguity),
   );
 
+/** Lists the first date of each train before the other dates, because those usually repeat it. */
+export function renderShared({ shared }: Pick<Tally, 'shared'>): string {
+  const trains = groupBy(shared, ({ run }) => [`${run.line}\n${run.train}`]);
+  const ordered = [...trains.values()]
+    .flatMap((dates) => dates.map((each, at) => ({ each, rank: 2 * at + Number(!needsAction(each)) })))
+    .sort((a, b) => a.rank - b.rank);
+  return renderRuns(
+    'with the same coaches as another portion of the train',
+    ordered.map(({ each }) => describeShared(each)),
+  );
+}
+
+/** Returns the steps for the trains about which the import is in doubt. */
+export const doubtSteps = ({ ambiguous, shared }: Pick<Tally, 'ambiguous' | 'shared'>): string[] => [
+  ...(ambiguous.length > 0 ? [RESOLVE_AMBIGUITY] : []),
+  ...(shared.some(needsAction) ? [SEPARATE_COACHES] : []),
+];
+
 export const renderTally = (tally: Tally): string =>
-  renderCounts(tally) + renderDifferences(tally) + renderAmbiguous(tally);
+  renderCounts(tally) + renderDifferences(tally) + renderAmbiguous(tally) + renderShared(tally);
 
 /** The dates are those of the runs' keys, so --other-day cannot select a wrong train. */
 const cancelRuns = (runs: readonly RunKey[]): string =>
@@ -142,7 +171,7 @@ const cancelRuns = (runs: readonly RunKey[]): string =>
  * Returns the warnings and the next step for runs (trains on a date) that are already published with a different plan, are on sale but
  * missing from the imported timetable, are ambiguous, or remain to be published.
  */
-export function unpublishedAdvice({ otherPlan, cancelled, ambiguous, left, leftBecause }: Tally): {
+export function unpublishedAdvice({ otherPlan, cancelled, ambiguous, shared, left, leftBecause }: Tally): {
   readonly aside: string;
   readonly next?: string;
 } {
@@ -151,7 +180,7 @@ export function unpublishedAdvice({ otherPlan, cancelled, ambiguous, left, leftB
       ? 'To see the differences and their effects on passengers, import with --amend --dry-run.\n'
       : '';
   const steps = [
-    ...(ambiguous.length > 0 ? [RESOLVE_AMBIGUITY] : []),
+    ...doubtSteps({ ambiguous, shared }),
     ...(cancelled.length > 0 ? [cancelRuns(cancelled)] : []),
   ];
   if (left === 0) return { aside: compare, ...(steps.length > 0 && { next: steps.join('\n') }) };

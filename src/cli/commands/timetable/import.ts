@@ -8,6 +8,12 @@ import { previewChanges, type RunChanges } from '../../../railway/timetable/amen
 import { checkFeedFares, type FareCoverage } from '../../../railway/timetable/fares/fare-coverage.js';
 import { matchFeed, publishedIds } from '../../../railway/timetable/match/match-feed.js';
 import {
+  type SharedSeats,
+  separatePortions,
+  sharedSeatsOf,
+} from '../../../railway/timetable/match/portions.js';
+import { Published } from '../../../railway/timetable/match/published.js';
+import {
   type ExceededLimit,
   exceededInCluster,
   exceededLimits,
@@ -18,7 +24,6 @@ import { saleSchedule } from '../../../railway/timetable/publish/sale-rules.js';
 import { readSource } from '../../../railway/timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import type { FindPublishedIds, TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
-import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -34,13 +39,16 @@ import { changesJson, describeExceeded, renderChanges, renderSkipped } from './c
 import { describeFares, faresJson } from './fares-report.js';
 import { feedOptions, shiftOption, sourceOptions } from './feed-options.js';
 import {
+  doubtSteps,
   matchesCancelledJson,
   removedJson,
   renderAmbiguous,
   renderCounts,
   renderMatchesCancelled,
   renderRemoved,
+  renderShared,
   renderTally,
+  sharedJson,
   tallyJson,
   unpublishedAdvice,
 } from './import-report.js';
@@ -62,6 +70,7 @@ interface Feed {
 const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Trains and stations are recognised
 even if their ids, numbers or names change. A train that may or may not be a published run is not published until --match decides it.
 Published runs that differ from the feed or are missing from it are listed, and are changed only with --amend.
+If portions of a train have the same coaches, only one sells their common section, and the import lists the lost rides and exits with 1.
 GTFS has no seat data, so seats come from a layout file. The default is the one that railkv start --feed saved for this
 cluster, or else examples/layouts/china-high-speed.yaml, which also documents the format.
 Each new line gets a Raft group, unless --lines-per-group lets several share one. Groups cannot be merged later.
@@ -215,17 +224,20 @@ function amendResult(feed: Feed, tally: Tally, past: boolean, made: RunChanges):
   // Count the runs that a concurrent import published with a different plan. They were not compared with the feed, so not
   // amended.
   const notCompared = tally.otherPlan.length - tally.differing.length;
+  const steps = doubtSteps(tally);
   return {
-    human: renderChanges(made.changes, 'changed') + renderSkipped(made.skipped) + renderAmbiguous(tally),
-    ...(tally.ambiguous.length > 0 && { next: RESOLVE_AMBIGUITY }),
+    human:
+      renderChanges(made.changes, 'changed') +
+      renderSkipped(made.skipped) +
+      renderAmbiguous(tally) +
+      renderShared(tally),
+    ...(steps.length > 0 && { next: steps.join('\n') }),
     ...(notCompared > 0 && {
       next: `${plural(notCompared, 'run')} appeared with another plan meanwhile: repeat the import`,
     }),
     json: { ...tallyJson(tally), amend: changesJson(made), allInThePast: past, feed: feedJson(feed) },
     exitCode:
-      refusedRuns(tally) + made.skipped.length + notCompared + tally.ambiguous.length > 0
-        ? EXIT.refused
-        : EXIT.ok,
+      refusedRuns(tally) + made.skipped.length + notCompared + steps.length > 0 ? EXIT.refused : EXIT.ok,
   };
 }
 
@@ -239,6 +251,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
     { client, terminal, progress },
   );
   const found = await previewChanges(client, tally, terminal.now());
+  const steps = doubtSteps(tally);
   const exceeded = await exceededDays(client.tickets, found.changes, tally.days);
   return {
     human: [
@@ -249,8 +262,9 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       renderSkipped(found.skipped),
       renderMatchesCancelled(tally),
       renderAmbiguous(tally),
+      renderShared(tally),
     ].join(''),
-    ...(tally.ambiguous.length > 0 && { next: RESOLVE_AMBIGUITY }),
+    ...(steps.length > 0 && { next: steps.join('\n') }),
     ...(exceeded.length > 0 && { aside: `warning: ${describeExceeded(exceeded)}\n` }),
     json: {
       dryRun: true,
@@ -261,6 +275,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       ...matchesCancelledJson(tally),
       amend: changesJson(found),
       ambiguous: tallyJson(tally).ambiguous,
+      sharedSeats: sharedJson(tally.shared),
       feed: feedJson(feed),
     },
   };
@@ -276,6 +291,7 @@ async function dryRun(
   const { plan } = feed;
   const inCluster = withCluster ? await checkAgainstCluster(plan, how, invocation) : undefined;
   const removed = inCluster?.removed ?? [];
+  const shared = inCluster?.shared ?? sharedSeatsOf(plan);
   const limits = inCluster?.limits ?? exceededLimits(plan, how);
   if (inCluster === undefined) suggestSharing(plan.lines.length, how, invocation);
   // Without the cluster's lines, it is unknown how many of the plan's lines are new.
@@ -286,10 +302,11 @@ async function dryRun(
       aside: `${isCertain(limit) ? 'error' : 'warning'}: ${message}\n`,
       next,
     })),
+    ...doubtSteps({ ambiguous: [], shared }).map((next) => ({ aside: '', next })),
     ...(plan.runCount === 0 ? [nothingToPublish(plan)] : past ? [pastDatesWarning(plan)] : []),
   ];
   return {
-    human: renderFeed(feed) + renderRemoved(removed, 'to remove'),
+    human: renderFeed(feed) + renderRemoved(removed, 'to remove') + renderShared({ shared }),
     ...(remarks.length > 0 && {
       aside: remarks.map(({ aside }) => aside).join(''),
       next: [...new Set(remarks.map(({ next }) => next))].join('\n'),
@@ -300,6 +317,7 @@ async function dryRun(
       clusterChecked: inCluster !== undefined,
       ...removedJson(removed),
       limits: limits.map((each) => ({ ...each })),
+      sharedSeats: sharedJson(shared),
       feed: feedJson(feed),
     },
     exitCode: plan.runCount === 0 || limits.some(({ limit }) => isCertain(limit)) ? EXIT.usage : EXIT.ok,
@@ -307,21 +325,25 @@ async function dryRun(
 }
 
 /**
- * @returns the exceeded limits and the stored data that the import would remove, or undefined if the cluster cannot be asked
+ * @returns the exceeded limits, the shared seats and the stored data that the import would remove, or undefined if the cluster cannot be asked
  * @throws CommandFailed OTHER_RAILWAY
  */
 async function checkAgainstCluster(
   plan: TimetablePlan,
   how: PublishValues,
   invocation: Invocation,
-): Promise<{ limits: readonly ExceededLimit[]; removed: readonly string[] } | undefined> {
+): Promise<
+  { limits: readonly ExceededLimit[]; removed: readonly string[]; shared: readonly SharedSeats[] } | undefined
+> {
   try {
     const client = await invocation.client();
-    const { timetable, stationChanges } = await matchFeed(client.tickets, plan, how);
+    const matched = await matchFeed(client.tickets, plan, how);
+    const { timetable, stationChanges } = matched;
+    const { shared } = await separatePortions(matched, new Published(client.tickets));
     const known = new Set((await client.tickets.lines()).map(({ line }) => line));
     suggestSharing(timetable.lines.filter(({ line }) => !known.has(line)).length, how, invocation);
     const { removed } = stationChanges(invocation.terminal.now());
-    return { limits: await exceededInCluster(client, timetable, how), removed };
+    return { limits: await exceededInCluster(client, timetable, how), removed, shared };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     invocation.note(`warning: the feed was not checked against the cluster: ${error.message}\n`);
@@ -367,8 +389,8 @@ function result(feed: Feed, tally: Tally, past: boolean): Result {
 
 function exitCodeOf(tally: Tally): ExitCode {
   if (tally.left > 0) return EXIT.unavailable;
-  const { otherPlan, cancelled, ambiguous } = tally;
-  return refusedRuns(tally) + otherPlan.length + cancelled.length + ambiguous.length > 0
+  const { otherPlan, cancelled } = tally;
+  return refusedRuns(tally) + otherPlan.length + cancelled.length + doubtSteps(tally).length > 0
     ? EXIT.refused
     : EXIT.ok;
 }

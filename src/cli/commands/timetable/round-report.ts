@@ -2,17 +2,18 @@
 
 import { STABLE_FOR_MS } from '../../../railway/timetable/amend/cancellation-limit.js';
 import type { Round } from '../../../railway/timetable/follow/follower.js';
-import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import {
+  doubtSteps,
   renderAddedToRooms,
   renderAmbiguous,
   renderDifferences,
   renderMatchesCancelled,
   renderRefusals,
   renderRemoved,
+  renderShared,
   tallyJson,
 } from './import-report.js';
 import { outlineJson, renderOutline } from './outline.js';
@@ -32,7 +33,9 @@ export function renderFindings({ plan, tally, warnings, amending }: Round): stri
     renderAddedToRooms(tally),
     renderMatchesCancelled(tally),
     renderRemoved(tally.removed, 'removed'),
-    tally.ambiguous.length > 0 ? `${renderAmbiguous(tally)}${RESOLVE_AMBIGUITY}\n` : '',
+    renderAmbiguous(tally),
+    renderShared(tally),
+    ...doubtSteps(tally).map((step) => `${step}\n`),
   ];
   if (amending === undefined) {
     const differs = tally.otherPlan.length + tally.cancelled.length > 0;

@@ -16,6 +16,8 @@ export interface LayoutQuery {
   /** The feed's route_id, or an empty string if there is none. */
   readonly route: string;
   readonly train: string;
+  /** The names and the stop ids of the train's calls. */
+  readonly stations?: readonly string[];
 }
 
 export interface SeatLayouts {
@@ -40,7 +42,7 @@ export const ANY_LAYOUT: SeatLayouts = {
 };
 
 /** The keys whose values are read as they are written, although YAML would take 101 or 007 for a number. */
-export const TEXT_KEYS = ['coach', 'class', 'trains', 'lines', 'routes', 'layout'];
+export const TEXT_KEYS = ['coach', 'class', 'trains', 'lines', 'routes', 'stations', 'layout'];
 
 export interface SeatLayout {
   readonly name: string;
@@ -133,6 +135,7 @@ const rule = z.strictObject({
   trains: z.array(z.string().min(1)).min(1).optional(),
   lines: z.array(z.string().min(1)).min(1).optional(),
   routes: z.array(z.string().min(1)).min(1).optional(),
+  stations: z.array(z.string().min(1)).min(1).optional(),
   layout: z.string(),
 });
 
@@ -155,13 +158,20 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
   );
   const rules = file.rules.map((value) => ({ ...value, patterns: value.trains?.map(trainPattern) }));
   const unused = new Set(rules.filter((value) => conditionsOf(value) !== ''));
-  const layoutOf = ({ line, lineIds = [line], route, train }: LayoutQuery): SeatLayout | undefined => {
+  const layoutOf = ({
+    line,
+    lineIds = [line],
+    route,
+    train,
+    stations = [],
+  }: LayoutQuery): SeatLayout | undefined => {
     // A route that is a line has the ids of that line.
     const routeIds = route === line ? lineIds : [route];
     const fits = rules.find(
       (value) =>
         (value.lines?.some((id) => lineIds.includes(id)) ?? true) &&
         (value.routes?.some((id) => routeIds.includes(id)) ?? true) &&
+        (value.stations?.some((station) => stations.includes(station)) ?? true) &&
         (value.patterns?.some((matches) => matches(train)) ?? true),
     );
     if (fits === undefined) return undefined;
@@ -177,7 +187,7 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
 }
 
 const conditionsOf = (value: z.output<typeof rule>): string =>
-  (['trains', 'lines', 'routes'] as const)
+  (['trains', 'lines', 'routes', 'stations'] as const)
     .flatMap((key) => (value[key] ? `${key}: ${value[key].join(', ')}` : []))
     .join('; ');
 

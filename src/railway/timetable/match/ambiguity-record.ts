@@ -1,33 +1,50 @@
-/** Describes the ambiguous trains of an import, and records them in the cluster for `railkv status`. */
+/** Describes the ambiguous trains and the shared seats of an import, and records them in the cluster for `railkv status`. */
 
 import type { RailkvClient, RunKey } from '../../../client/index.js';
 import type { RecordKeys } from '../../../rules/trains/ambiguous-trains.js';
-import { AMBIGUOUS_KEYS, readAmbiguous } from '../../../rules/trains/ambiguous-trains.js';
+import { AMBIGUOUS_KEYS, readAmbiguous, SHARED_SEATS_KEYS } from '../../../rules/trains/ambiguous-trains.js';
 import { groupBy } from '../group-by.js';
 import type { Ambiguity } from './match-date.js';
 import type { MatchedFeed } from './match-feed.js';
+import { needsAction, type SharedSeats } from './portions.js';
 
 const CANDIDATES_SHOWN = 3;
 
 export function describeAmbiguity({ run, departs, candidates }: Ambiguity): string {
-  const names = candidates.slice(0, CANDIDATES_SHOWN).map(({ line, train }) => `${train} of line ${line}`);
+  const names = candidates
+    .slice(0, CANDIDATES_SHOWN)
+    .map(({ line, train, date }) => `${train} of line ${line}${date === run.date ? '' : ` on ${date}`}`);
   const more = candidates.length - names.length;
   return `${run.train} (${departs} on ${run.date}) may be the published train ${names.join(' or ')}${more > 0 ? ` or ${more} more` : ''}`;
 }
 
+export function describeShared({ run, others, from, to, outcome, lost }: SharedSeats): string {
+  const shared = `${run.line} ${run.train} ${run.date} has the coaches of ${others.map(({ train }) => train).join(' and ')} from ${from} to ${to}`;
+  const rides = lost.map((each) => `from ${each.from.join(', ')} to ${each.to.join(', ')}`).join('; ');
+  return `${shared}, ${OUTCOMES[outcome]}${rides === '' ? '' : `. Not on sale: ${rides}`}`;
+}
+
+const OUTCOMES: Record<SharedSeats['outcome'], string> = {
+  shortened: 'and does not sell that section',
+  'left-out': 'and is not published',
+  unchanged: 'in the new timetable, and is left unchanged',
+  'sold-twice': 'and both sell those seats',
+};
+
 /** Replaces the records of the feed's lines and dates, and deletes those of dates before `expiredBefore`. */
 export async function recordAmbiguous(
   kv: Pick<RailkvClient['kv'], 'scan' | 'put' | 'delete'>,
-  { ambiguous, lineIds, timetable }: MatchedFeed,
+  { ambiguous, shared, lineIds, timetable }: MatchedFeed,
   expiredBefore: string,
 ): Promise<void> {
-  await replaceRecords(
-    kv,
-    AMBIGUOUS_KEYS,
-    ambiguous.map((each) => ({ run: each.run, example: describeAmbiguity(each) })),
-    (line, date) =>
-      date < expiredBefore || (lineIds.has(line) && timetable.dates.some((each) => each.date === date)),
-  );
+  const isOutdated = (line: string, date: string): boolean =>
+    date < expiredBefore || (lineIds.has(line) && timetable.dates.some((each) => each.date === date));
+  const doubts = ambiguous.map((each) => ({ run: each.run, example: describeAmbiguity(each) }));
+  await replaceRecords(kv, AMBIGUOUS_KEYS, doubts, isOutdated);
+  const portions = shared
+    .filter(needsAction)
+    .map((each) => ({ run: each.run, example: describeShared(each) }));
+  await replaceRecords(kv, SHARED_SEATS_KEYS, portions, isOutdated);
 }
 
 /** Writes one record for each line and date of `runs`, and deletes the other records that are outdated. */

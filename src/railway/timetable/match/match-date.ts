@@ -21,7 +21,8 @@ import { timeOf } from '../run-names.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
 import { appendRun, joinedRuns } from './joined-runs.js';
 import type { MatchedLines } from './match-lines.js';
-import { type DayOptions, type FeedRun, matchDay, type PublishedRun } from './match-runs.js';
+import { type DayOptions, type FeedRun, idOf, matchDay, type PublishedRun } from './match-runs.js';
+import { movedTrains } from './moved-trains.js';
 import { type Candidate, freeId, Pairs } from './pairs.js';
 import type { Published } from './published.js';
 import { NEAR_S, publishedNumbers } from './similarity.js';
@@ -52,6 +53,10 @@ export interface Ambiguity {
   /** The key under which the train would be published. */
   readonly run: RunKey;
   readonly feedLine: string;
+  /** The train with the published station codes. */
+  readonly plan: PlannedRun;
+  /** Empty if the train has no number. */
+  readonly numbers: readonly string[];
   /** Describes the train, such as `08:05 from Köln Hbf`. */
   readonly departs: string;
   readonly candidates: readonly RunKey[];
@@ -65,8 +70,6 @@ interface Train extends FeedRun {
   readonly parts: readonly Train[];
 }
 
-const idOf = ({ line, train, date }: RunKey): string => `${line}\n${train}\n${date}`;
-
 const keyOf = ({ planned, part }: PlannedTrip, isPart: boolean): string =>
   `${idOf(planned.run)}\n${isPart ? part?.first : ''}`;
 
@@ -79,6 +82,10 @@ export function mayReplace({ run, alsoCalled = [] }: PlannedRun, number: string,
 
 export class DateMatcher {
   readonly ambiguous: Ambiguity[] = [];
+  /** The trains that an operator can decide: those that are ambiguous or match a cancelled run. */
+  readonly asked: RunKey[] = [];
+  /** The keys of the trains that are ambiguous across dates. */
+  readonly #doubted = new Set<string>();
   readonly #placements = new Map<string, Placement>();
   readonly #accounted = new Set<RunSummary>();
   readonly #byDate: ReadonlyMap<string, readonly RunSummary[]>;
@@ -91,7 +98,7 @@ export class DateMatcher {
   /** @param stations The published identity of each station, by its code in the feed. */
   constructor(
     private readonly cluster: Published,
-    private readonly present: readonly RunSummary[],
+    readonly present: readonly RunSummary[],
     private readonly stations: ReadonlyMap<string, Station>,
     private readonly lines: MatchedLines,
     private readonly options: DateOptions,
@@ -110,6 +117,7 @@ export class DateMatcher {
   async match(plan: TimetablePlan): Promise<(trip: PlannedTrip) => Placement | undefined> {
     this.#matchAcrossDates(plan);
     this.#keepMovedOutside(plan);
+    this.#doubtMoved(plan);
     let day: PlannedTrip[] = [];
     for (const trip of plan.trips()) {
       if (trip.feedDate !== day[0]?.feedDate) {
@@ -134,7 +142,9 @@ export class DateMatcher {
       const [there] = same;
       if (there === undefined || same.length > 1 || there.run.date === run.date || this.#accounted.has(there))
         continue;
-      if (this.options.decisions.has(run.train) && mayReplace(trip.planned, trip.number, there)) continue;
+      const key = this.#publishedKey(run);
+      if (there.cancelled) this.asked.push(key);
+      if (this.options.decisions.has(idOf(key))) continue;
       const ownStartMs = dayStartMs(there.run.date, plan.timezone);
       if (startMs + 1_000 * (stops[0]?.arrivalS ?? 0) < ownStartMs) continue;
       this.#accounted.add(there);
@@ -162,14 +172,49 @@ export class DateMatcher {
     }
   }
 
+  #publishedKey(run: RunKey): RunKey {
+    return { ...run, line: this.lines.idOf.get(run.line) ?? '' };
+  }
+
+  /** Asks about the trains whose times have changed together with their service date. */
+  #doubtMoved(plan: TimetablePlan): void {
+    const runs = this.present.filter(
+      (each) => !each.cancelled && !this.#accounted.has(each) && this.lines.owners.has(each.run.line),
+    );
+    const { moved, movedOutside } = movedTrains(plan, runs, (trip) =>
+      this.#placements.has(keyOf(trip, false)),
+    );
+    for (const run of movedOutside) this.#accounted.add(run);
+    for (const { feed: trip, published: there } of moved) {
+      const { planned } = trip;
+      const run = this.#publishedKey(planned.run);
+      const decided = this.options.decisions.get(idOf(run));
+      if (this.options.decisions.has(idOf(run)) && decided === undefined) continue;
+      const ownStartMs = dayStartMs(there.run.date, plan.timezone);
+      // The times of a run cannot lie before its service day.
+      if (
+        decided === there.run.train &&
+        planned.dayStartMs + 1_000 * planned.stops[0]!.arrivalS >= ownStartMs
+      )
+        this.#place(keyOf(trip, false), there, { dayStartMs: ownStartMs });
+      else {
+        this.#doubted.add(keyOf(trip, false));
+        for (const train of this.#trainOf([trip])) this.#report(train, [there]);
+      }
+    }
+  }
+
   async #matchDate(trips: readonly PlannedTrip[]): Promise<void> {
     const all = this.#byDate.get(trips[0]?.planned.run.date ?? '') ?? [];
     const runs = all.filter((run) => !this.#accounted.has(run));
     const trains = [...groupBy(trips, ({ planned }) => [planned]).values()]
       .flatMap((parts) => this.#trainOf(parts))
-      .filter(({ key }) => !this.#placements.has(key));
+      .filter(({ key }) => !this.#placements.has(key) && !this.#doubted.has(key));
     const same = await this.#unchanged(trains, runs);
-    for (const [{ key }, there] of same.ofFeed) this.#place(key, there);
+    for (const [{ key, plan }, there] of same.ofFeed) {
+      if (there.cancelled) this.asked.push(plan.run);
+      this.#place(key, there);
+    }
     const rest = trains.filter((train) => !same.ofFeed.has(train));
     const left =
       rest.length === 0
@@ -196,11 +241,16 @@ export class DateMatcher {
     for (const train of rest.flatMap((each) => [each, ...each.parts]).filter((each) => kept.has(each))) {
       const isPart = !train.key.endsWith('\n');
       const [there, doubts] = [day.pairs.get(train)?.summary, day.ambiguous.get(train)];
-      if (doubts !== undefined) this.#report(train, doubts);
+      if (there?.cancelled) this.asked.push(train.plan.run);
+      if (doubts !== undefined)
+        this.#report(
+          train,
+          doubts.map(({ summary }) => summary),
+        );
       else if (there !== undefined)
         this.#place(train.key, there, {
           isPart,
-          isDecided: this.options.decisions.get(train.plan.run.train) === there.run.train,
+          isDecided: this.options.decisions.get(idOf(train.plan.run)) === there.run.train,
           codes: this.#codesOf(details.get(there)),
           stopCodes: this.#stopCodes(train, details.get(there)),
         });
@@ -226,13 +276,17 @@ export class DateMatcher {
     }
   }
 
-  #report({ plan: { run, stops }, source }: Train, doubts: readonly PublishedRun[]): void {
-    for (const { summary } of doubts) this.#accounted.add(summary);
+  #report({ plan, source, numbers, hasNumber }: Train, doubts: readonly RunSummary[]): void {
+    const { run, stops } = plan;
+    for (const summary of doubts) this.#accounted.add(summary);
+    this.asked.push(run);
     this.ambiguous.push({
       run,
       feedLine: source.run.line,
+      plan,
+      numbers: hasNumber ? numbers : [],
       departs: `${timeOf(stops[0]?.departureS ?? 0)} from ${stops[0]?.name}`,
-      candidates: doubts.map(({ summary }) => summary.run),
+      candidates: doubts.map((summary) => summary.run),
     });
   }
 
@@ -288,7 +342,7 @@ export class DateMatcher {
     const pairs = new Pairs<Train, RunSummary>();
     const byTimes = groupBy(runs, ({ departureMs, arrivalMs }) => [`${departureMs} ${arrivalMs}`]);
     const candidates = trains
-      .filter(({ plan }) => !this.options.decisions.has(plan.run.train))
+      .filter(({ plan }) => !this.options.decisions.has(idOf(plan.run)))
       .flatMap((feed) => (byTimes.get(timesOf(feed.plan)) ?? []).map((published) => ({ feed, published })));
     await this.#learnLayouts(candidates.filter(({ feed }) => byTimes.get(timesOf(feed.plan))?.length === 1));
     const hasPlan = ({ feed, published }: Candidate<Train, RunSummary>): boolean =>

@@ -24,6 +24,7 @@ import { displayNameOf } from '../train-number.js';
 import { keepCities, removedCity } from './match-cities.js';
 import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
 import { isUnchangedLine, type MatchedLines, matchLines } from './match-lines.js';
+import { type Decisions, idOf } from './match-runs.js';
 import { StationMatcher } from './match-stations.js';
 import {
   mergeTransfers,
@@ -34,13 +35,16 @@ import {
   withinLimit,
 } from './match-transfers.js';
 import { refuseOtherRailway, refuseRenamed } from './other-railway.js';
+import type { SharedSeats } from './portions.js';
 import { Published, type Retry, type Tickets } from './published.js';
 import { comparableRuns, findWitnesses } from './witnesses.js';
 
 /** The transfers of a date are kept for this many days, because its trains may still be travelling. */
 const TRANSFER_DAYS_KEPT = 7;
 
-export interface MatchOptions extends Partial<DateOptions> {
+export interface MatchOptions extends Partial<Pick<DateOptions, 'isWhole'>> {
+  /** The operator's decisions: for the name of a train in the feed, the name of the published train, or undefined if it is new. */
+  readonly decisions?: ReadonlyMap<string, string | undefined>;
   /** The prefix of the railway's ids (--railway), if it has one. */
   readonly railway?: string | undefined;
   /** True if the user confirmed that the feed's lines and stations are the cluster's existing ones under new names (--renamed). */
@@ -65,11 +69,17 @@ export interface MatchedFeed {
   readonly timetable: TimetablePlan;
   /** Generates the runs of `timetable`. */
   runs(): IterableIterator<MatchedRun>;
+  /** Like `runs`, with the published trains of the lines that are not selected, which count as foreign. */
+  allRuns(): IterableIterator<MatchedRun>;
+  /** The runs that were compared with the feed, including those of other railways and of the neighbouring dates. */
+  readonly around: readonly RunSummary[];
   /** The runs that the feed's lines have on the feed's dates. */
   readonly published: readonly RunSummary[];
   /** Those of `published` that the feed certainly does not have. Empty if the feed only adds trains. */
   readonly missing: readonly RunSummary[];
   readonly ambiguous: readonly Ambiguity[];
+  /** The portions with the same coaches. `separatePortions` finds them. */
+  readonly shared: readonly SharedSeats[];
   /** The ids of the feed's lines, both in the feed and in the cluster. */
   readonly lineIds: ReadonlySet<string>;
   /** Returns the transfers to register, by station code, and the number that exceed a station's limit. */
@@ -127,7 +137,7 @@ async function matchPlan(
   plan: TimetablePlan,
   options: PlanOptions,
 ): Promise<MatchedPlan> {
-  const { isWhole = true, decisions = new Map() } = options;
+  const { isWhole = true, decisions = new Map<string, string | undefined>() } = options;
   const { stations, lines, present, known } = await matchCatalogue(cluster, plan, options);
   const registered = keepCities(
     await stations.registrations(),
@@ -140,11 +150,21 @@ async function matchPlan(
     [...lines.owners.keys()].filter((line) => known.has(line)),
     [addDays(plan.dates[0]!.date, -1), addDays(plan.dates.at(-1)!.date, 1)],
   );
-  const matcher = new DateMatcher(cluster, [...present, ...neighbours], registered, lines, {
-    isWhole,
-    decisions,
-  });
-  const placements = await matcher.match(plan);
+  const matchWith = async (decided: Decisions): Promise<Pick<MatchedPlan, 'matcher' | 'placements'>> => {
+    const around = [...present, ...neighbours];
+    const matcher = new DateMatcher(cluster, around, registered, lines, { isWhole, decisions: decided });
+    return { matcher, placements: await matcher.match(plan) };
+  };
+  // A decision applies only where the match without it has a question. Elsewhere it would publish a train beside its own run.
+  let match = await matchWith(new Map());
+  const decided = new Map<string, string | undefined>();
+  for (let size = 0; ; size = decided.size) {
+    for (const run of match.matcher.asked)
+      if (decisions.has(run.train)) decided.set(idOf(run), decisions.get(run.train));
+    if (decided.size === size) break;
+    match = await matchWith(decided);
+  }
+  const { matcher, placements } = match;
   return { plan, registered, stations, lines, placements, present, matcher };
 }
 
@@ -256,11 +276,14 @@ class Rewriting {
     return {
       timetable,
       runs,
+      allRuns: () => this.#runs(true),
+      around: matcher.present,
       published,
       missing: isWhole
         ? published.filter((run) => !matcher.accountsFor(run) && !this.plan.leavesOut(run))
         : [],
       ambiguous: matcher.ambiguous.filter(({ feedLine }) => this.#selected.has(feedLine)),
+      shared: [],
       lineIds: new Set([...ownIds, ...this.#selected]),
       stationChanges: (nowMs) =>
         this.#stationChanges(lines, dayNumber(dateIn('UTC', nowMs)) - TRANSFER_DAYS_KEPT, isWhole),
@@ -323,20 +346,23 @@ class Rewriting {
     return present.filter((run) => !run.cancelled && !matched.has(run));
   }
 
-  *#runs(): IterableIterator<MatchedRun> {
-    for (const { trip, run } of this.#trips()) if ((trip.part?.first ?? 0) === 0) yield run;
+  *#runs(withOthers = false): IterableIterator<MatchedRun> {
+    for (const { trip, run } of this.#trips(withOthers)) if ((trip.part?.first ?? 0) === 0) yield run;
   }
 
-  *#trips(): IterableIterator<{ trip: PlannedTrip; run: MatchedRun }> {
+  *#trips(withOthers = false): IterableIterator<{ trip: PlannedTrip; run: MatchedRun }> {
     let run: MatchedRun | undefined;
     for (const trip of this.plan.trips()) {
       const placement = this.placements(trip);
-      if (placement === undefined || !this.#selected.has(trip.planned.run.line)) continue;
+      const isSelected = this.#selected.has(trip.planned.run.line);
+      if (placement === undefined || !(isSelected || (withOthers && placement.there))) continue;
       const { part, ...whole } = trip;
       const { there, within } = placement;
       const source = within?.source ?? (placement.isPart && part !== undefined ? part.alone : trip.planned);
       const number = placement.isPart && part !== undefined ? part.number : trip.number;
-      const isForeign = there !== undefined && !placement.isDecided && !this.lines.owners.has(there.run.line);
+      const isForeign =
+        !isSelected ||
+        (there !== undefined && !placement.isDecided && !this.lines.owners.has(there.run.line));
       if (run?.source !== source) {
         const name = displayNameOf(number, trip.id, source.stops[0]?.lineName);
         run = { plan: this.#rewrite(source, placement, name), source, there, isForeign, number };

@@ -9,14 +9,28 @@
  * A train that still resembles a run without a partner is ambiguous. Publishing it could sell each seat twice, and pairing it could
  * move passengers to another train, so neither is done.
  */
-import type { RunSummary } from '../../../client/index.js';
+import type { RunKey, RunSummary } from '../../../client/index.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedRun } from '../timetable-plan.js';
 import { type Candidate, Pairs } from './pairs.js';
-import { type Call, NEAR_S, publishedNumbers, type Similarity, shiftOf, similarityOf } from './similarity.js';
+import {
+  type Call,
+  departureOf,
+  MOVED_MS_MAX,
+  NEAR_S,
+  publishedNumbers,
+  type Similarity,
+  shiftOf,
+  similarityOf,
+} from './similarity.js';
 
 /** In the choice between two near trains, a stop that only one train has weighs as much as this shift in time. */
 const STOP_COST_S = 120;
+
+/** For the `idOf` a train in the feed, the name of the published train that it is, or undefined if it is new. */
+export type Decisions = ReadonlyMap<string, string | undefined>;
+
+export const idOf = ({ line, train, date }: RunKey): string => `${line}\n${train}\n${date}`;
 
 export interface FeedRun {
   /** The run with the published station codes and line. */
@@ -39,8 +53,7 @@ export interface PublishedRun {
 export interface DayOptions {
   /** False if the feed only adds trains. A run without a partner is then not missing from it. */
   readonly isWhole: boolean;
-  /** The operator's decisions: for the name of a train in the feed, the name of the published train, or undefined if it is new. */
-  readonly decisions: ReadonlyMap<string, string | undefined>;
+  readonly decisions: Decisions;
   /** Whether the run has, or was first published with, exactly this train's plan. */
   readonly hasPlan: (run: RunSummary, train: FeedRun) => boolean;
   /** The trains of this date that were paired before, because their plans are unchanged. */
@@ -99,7 +112,7 @@ class DayMatcher {
     this.#doubt(this.#pairExact());
     this.#followShiftedNumbers();
     this.#pairChanged();
-    const trains = given.flatMap((train) => (inParts.includes(train) ? this.#partsToKeep(train) : [train]));
+    const trains = given.flatMap((train) => (inParts.includes(train) ? train.parts : [train]));
     this.#doubtLeftovers(trains);
     const ambiguous = groupBy(this.#doubts, ({ feed }) => [feed]);
     return {
@@ -118,7 +131,7 @@ class DayMatcher {
   #evidenceFor(feed: FeedRun): Evidence[] {
     const { decisions, hasPlan } = this.options;
     const { run, stops } = feed.plan;
-    const decided = decisions.get(run.train);
+    const decided = decisions.get(idOf(run));
     const named =
       decided === undefined ? [] : this.runs.filter(({ summary }) => summary.run.train === decided);
     if (named.length > 0)
@@ -132,7 +145,7 @@ class DayMatcher {
       ...this.#amended.filter(({ summary }) => hasPlan(summary, feed)),
     ]);
     const evidence = [...others].map((published) => this.#compare(feed, published));
-    return decisions.has(run.train) && decided === undefined
+    return decisions.has(idOf(run)) && decided === undefined
       ? evidence.filter(({ isExact, byNumber }) => isExact && byNumber)
       : evidence.filter(({ shared, isExact }) => shared > 1 || isExact);
   }
@@ -277,20 +290,13 @@ class DayMatcher {
     return ofWhole.some(isPart) && (exactPart || ofWhole.filter(isMeant).every(isPart));
   }
 
-  /** An unpublished part is left out if it overlaps another part, because their common section would be sold twice. */
-  #partsToKeep({ parts }: FeedRun): FeedRun[] {
-    const overlaps = (part: FeedRun): boolean =>
-      parts.some((other) => other !== part && similarityOf(part.plan.stops, other.plan.stops).shared > 1);
-    return parts.filter((part) => this.#pairs.ofFeed.has(part) || !overlaps(part));
-  }
-
   /** Marks the trains as ambiguous that would otherwise be published beside a run that may be the same train. */
   #doubtLeftovers(trains: readonly FeedRun[]): void {
     const { isWhole, decisions } = this.options;
     // A decision that names no published run of this date decides nothing.
     const isDecided = (feed: FeedRun): boolean =>
-      decisions.has(feed.plan.run.train) &&
-      decisions.get(feed.plan.run.train) === this.#pairs.ofFeed.get(feed)?.summary.run.train;
+      decisions.has(idOf(feed.plan.run)) &&
+      decisions.get(idOf(feed.plan.run)) === this.#pairs.ofFeed.get(feed)?.summary.run.train;
     const kept = new Set(trains);
     const evidence = this.#evidence.filter(
       (each) => kept.has(each.feed) && isLive(each) && !isDecided(each.feed),
@@ -302,7 +308,15 @@ class DayMatcher {
       }),
     );
     this.#doubt(evidence.filter((each) => this.#isRegrouped(each)));
-    if (!isWhole || this.#balance('byName') > 0) return;
+    if (!isWhole) return;
+    // A train whose stations all have new names and ids shares no call with its run.
+    for (const feed of trains)
+      if (feed.hasNumber && !this.#pairs.ofFeed.has(feed) && !isDecided(feed))
+        for (const run of feed.numbers.flatMap((number) => this.#byNumber.get(number) ?? []))
+          if (run.isOwn && !run.summary.cancelled && !this.#pairs.ofPublished.has(run))
+            if (Math.abs(departureOf(feed.plan) - run.summary.departureMs) < MOVED_MS_MAX)
+              this.#doubt([this.#compare(feed, run)]);
+    if (this.#balance('byName') > 0) return;
     // With neither a number nor a stable id, a train may have moved by any time.
     const termini = (calls: readonly Call[]): string[] => [`${calls[0]?.station}\n${calls.at(-1)?.station}`];
     const left = groupBy(

@@ -4,6 +4,12 @@ import { numbersOf } from '../../../rules/trains/train-names.js';
 /** A train whose times have moved by at most this much on average is recognised even if its number and ids have changed. */
 export const NEAR_S = 15 * 60;
 
+/** A train that leaves within this time of an unmatched run with its number may be that run, whatever its service date and stations. */
+export const MOVED_MS_MAX = 6 * 3_600_000;
+
+export const departureOf = (plan: { readonly dayStartMs: number; readonly stops: readonly Call[] }): number =>
+  plan.dayStartMs + 1_000 * (plan.stops[0]?.departureS ?? 0);
+
 /** A call of a train. The times are in seconds since the start of the service day. */
 export interface Call {
   readonly station: string;

@@ -1,5 +1,7 @@
 /** Publishes the plan of a GTFS feed, after matching it with the cluster and checking the cluster's limits. */
 import { type MatchOptions, matchFeed } from '../match/match-feed.js';
+import { type SharedSeats, separatePortions } from '../match/portions.js';
+import { Published } from '../match/published.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';
 import { type PublishOptions, publishTimetable } from './publish.js';
@@ -19,7 +21,8 @@ export async function publishPlan(
   values: PublishValues,
   env: Pick<PublishOptions, 'client' | 'nowMs' | 'wait' | 'onProgress' | 'everySecond'>,
 ): Promise<Tally> {
-  return await publishTimetable({
+  let shared: readonly SharedSeats[] = [];
+  const tally = await publishTimetable({
     ...env,
     saleOf: values.saleOf,
     isDryRun: values.isDryRun,
@@ -27,7 +30,10 @@ export async function publishPlan(
     match: async (retry) => {
       const feed = await matchFeed(env.client.tickets, plan, values, retry);
       refuseIfExceeded(await retry(() => exceededInCluster(env.client, feed.timetable, values)));
-      return feed;
+      const separate = await separatePortions(feed, new Published(env.client.tickets, retry));
+      shared = separate.shared;
+      return separate;
     },
   });
+  return { ...tally, shared };
 }

@@ -43,7 +43,10 @@ function matched(
         .values(),
     published: there,
     missing: there.filter((run) => !plans.some((plan) => runOf(plan) === run)),
+    allRuns: () => [].values(),
+    around: there,
     ambiguous: [],
+    shared: [],
     stationChanges: () => ({ lists: new Map(), leftOut: 0, removed: [] }),
     lineIds: new Set(lines),
   };

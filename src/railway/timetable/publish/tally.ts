@@ -2,6 +2,7 @@
 
 import type { RunKey, RunPlan, RunSummary } from '../../../client/index.js';
 import type { Ambiguity } from '../match/match-date.js';
+import type { SharedSeats } from '../match/portions.js';
 
 export interface Refused {
   readonly reason: string;
@@ -43,6 +44,8 @@ export interface Tally {
   removed: readonly string[];
   /** Trains that were not published, because each may be a published run. Those runs are left unchanged. */
   readonly ambiguous: Ambiguity[];
+  /** The portions of a train that have the same coaches on a common section. */
+  shared: readonly SharedSeats[];
   /** Runs that were added to the waiting room of the day on which they leave. */
   readonly addedToRooms: { readonly room: string; readonly run: RunKey }[];
   readonly refused: Map<string, Refused>;
@@ -70,6 +73,7 @@ export function newTally(): Tally {
     transfersLeftOut: 0,
     removed: [],
     ambiguous: [],
+    shared: [],
     addedToRooms: [],
     refused: new Map(),
     left: 0,

@@ -1,0 +1,362 @@
+/**
+ * Decides which portion of a train sells a section that several portions have, because they would otherwise sell each seat twice.
+ * A run keeps what it has on sale. The rest goes to the trip with the most stops, and then to the first in the feed.
+ *
+ * A portion that loses a section keeps all its stops, with boarding and alighting forbidden outside its own section. Later imports and
+ * realtime updates therefore still recognise it, and an amendment can open those stops.
+ */
+import {
+  planHash,
+  type RunKey,
+  type RunPlan,
+  type RunSummary,
+  type StopTime,
+} from '../../../client/index.js';
+import { addDays } from '../../../rules/dates.js';
+import {
+  isSameStation,
+  SAME_TIME_S,
+  type Section,
+  sharedSection,
+  soldSection,
+  trainNumbers,
+} from '../../../rules/trains/shared-seats.js';
+import { groupBy } from '../group-by.js';
+import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
+import type { MatchedFeed, MatchedRun } from './match-feed.js';
+import { idOf } from './match-runs.js';
+import type { Published } from './published.js';
+import { MOVED_MS_MAX } from './similarity.js';
+
+/** The rides from each of some stations to each of some others, by name. */
+export interface Rides {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+}
+
+export interface SharedSeats {
+  readonly run: RunKey;
+  /** The runs that have the same coaches on the section. */
+  readonly others: readonly RunKey[];
+  /** The names of the stations at which the section begins and ends. */
+  readonly from: string;
+  readonly to: string;
+  /**
+   * `shortened`: the run sells only the rest of its way. `left-out`: it is not published. `unchanged`: it is published, and its
+   * new plan is not applied. `sold-twice`: both runs already sell the section.
+   */
+  readonly outcome: 'shortened' | 'left-out' | 'unchanged' | 'sold-twice';
+  /** The rides of the trip that none of these runs sells. */
+  readonly lost: readonly Rides[];
+}
+
+/** False if the feed merely lists a part of a train twice, so that nothing is lost. */
+export const needsAction = ({ outcome, lost }: SharedSeats): boolean =>
+  lost.length > 0 || outcome === 'unchanged' || outcome === 'sold-twice';
+
+interface Claim {
+  readonly run: RunKey;
+  /** Empty if the train has no number. */
+  readonly numbers: readonly string[];
+  readonly vehicles: readonly string[];
+  /** The plan that is on sale, followed by the same seats at the feed's times if the plans differ. */
+  readonly onSale: readonly RunPlan[];
+  /** The feed's plan, if the import may publish or amend the run. */
+  readonly wanted?: PlannedRun;
+  /** The plan that the import will publish or amend to. */
+  granted?: RunPlan;
+  /** True for a run that is missing from the feed or may be an ambiguous train, so that its true times are unknown. */
+  readonly isStale?: boolean;
+  readonly isAmbiguous?: boolean;
+}
+
+type Train = Pick<MatchedRun, 'plan' | 'source' | 'number' | 'there' | 'isForeign'>;
+type Index = ReadonlyMap<string, readonly Claim[]>;
+
+/** Returns the feed with runs that sell no seat twice, and each case in which it found shared seats. */
+export async function separatePortions(feed: MatchedFeed, cluster: Published): Promise<MatchedFeed> {
+  const doubted = new Set(feed.ambiguous.flatMap(({ candidates }) => candidates.map(idOf)));
+  const stale = new Set([...feed.missing, ...feed.around.filter(({ run }) => doubted.has(idOf(run)))]);
+  const unmatched = [...(await cluster.details(unmatchedNear(feed, stale)))].map(
+    ([summary, plan]): Claim => ({
+      run: summary.run,
+      numbers: trainNumbers(summary.run.train),
+      vehicles: [],
+      onSale: [plan],
+      isStale: stale.has(summary),
+    }),
+  );
+  // An ambiguous train may be on sale at other times, so no other portion gets its seats.
+  const ambiguous = feed.ambiguous.map(
+    ({ run, plan, numbers }): Claim => ({
+      run,
+      numbers,
+      vehicles: plan.vehicles ?? [],
+      onSale: [plan],
+      isAmbiguous: true,
+    }),
+  );
+  const portions = new Portions([...unmatched, ...ambiguous]);
+  for (const day of byDate(feed.allRuns())) {
+    const details = await cluster.details(
+      day.flatMap(({ there, plan }) =>
+        there && !there.cancelled && there.planHash !== planHash(plan) ? there : [],
+      ),
+    );
+    portions.add(day, (there) => details.get(there));
+  }
+  portions.finish();
+  function* runs(): IterableIterator<MatchedRun> {
+    for (const run of feed.runs()) {
+      const name = idOf(run.plan.run);
+      const plan = portions.changed.has(name) ? portions.changed.get(name) : run.plan;
+      if (plan !== undefined) yield { ...run, plan };
+    }
+  }
+  return { ...feed, runs, shared: portions.shared };
+}
+
+/** Returns the shared seats that an import into an empty cluster would find. */
+export function sharedSeatsOf(timetable: TimetablePlan): readonly SharedSeats[] {
+  function* trains(): IterableIterator<Train> {
+    for (const { planned, part, number } of timetable.trips())
+      if ((part?.first ?? 0) === 0)
+        yield { plan: planned, source: planned, number, there: undefined, isForeign: false };
+  }
+  const portions = new Portions([]);
+  for (const day of byDate(trains())) portions.add(day, () => undefined);
+  portions.finish();
+  return portions.shared;
+}
+
+function* byDate(trains: Iterable<Train>): Generator<Train[]> {
+  let day: Train[] = [];
+  for (const train of trains) {
+    if (day.length > 0 && train.source.run.date !== day[0]!.source.run.date) {
+      yield day;
+      day = [];
+    }
+    day.push(train);
+  }
+  yield day;
+}
+
+/** Returns the published runs that are no train of the feed, and are stale or travel at the same time as a train that they may be a portion of. */
+function unmatchedNear(feed: MatchedFeed, stale: ReadonlySet<RunSummary>): RunSummary[] {
+  if (feed.around.length === 0) return [];
+  const matched = new Set<RunSummary | undefined>();
+  const spans = new Map<string, { fromMs: number; toMs: number }>();
+  for (const { plan, number, there } of feed.allRuns()) {
+    matched.add(there);
+    const fromMs = plan.dayStartMs + 1_000 * plan.stops[0]!.departureS;
+    const toMs = plan.dayStartMs + 1_000 * plan.stops.at(-1)!.arrivalS;
+    for (const each of number === '' ? [''] : trainNumbers(number)) {
+      const key = `${plan.run.date} ${each}`;
+      const span = spans.get(key) ?? { fromMs, toMs };
+      spans.set(key, { fromMs: Math.min(fromMs, span.fromMs), toMs: Math.max(toMs, span.toMs) });
+    }
+  }
+  return feed.around.filter((summary) => {
+    const { run, departureMs, arrivalMs, cancelled } = summary;
+    if (cancelled || matched.has(summary)) return false;
+    if (stale.has(summary)) return true;
+    const numbers = [...trainNumbers(run.train), ...(feed.lineIds.has(run.line) ? [''] : [])];
+    return [-1, 0, 1].some((days) =>
+      numbers.some((number) => {
+        const span = spans.get(`${addDays(run.date, days)} ${number}`);
+        return span !== undefined && span.fromMs < arrivalMs && departureMs < span.toMs;
+      }),
+    );
+  });
+}
+
+/** Takes the trains date by date, and holds only three dates, because a portion may belong to the previous or the next service date. */
+class Portions {
+  readonly shared: SharedSeats[] = [];
+  /** The plans that differ from the feed's, by the `idOf` their run. Undefined if the run is neither published nor amended. */
+  readonly changed = new Map<string, PlannedRun | undefined>();
+  readonly #unmatched: Index;
+  #days: { readonly claims: readonly Claim[]; readonly index: Index }[] = [];
+
+  constructor(unmatched: readonly Claim[]) {
+    this.#unmatched = groupBy(unmatched, keysOf);
+  }
+
+  /** Adds the trains of the next date, and decides those of the date before. */
+  add(trains: readonly Train[], detailOf: (there: RunSummary) => RunPlan | undefined): void {
+    const claims = trains.flatMap((train) => claimOf(train, detailOf));
+    this.#days = [...this.#days.slice(-2), { claims, index: groupBy(claims, keysOf) }];
+    const stopsOf = ({ wanted }: Claim): number => wanted?.stops.length ?? 0;
+    for (const claim of this.#days.at(-2)?.claims.toSorted((a, b) => stopsOf(b) - stopsOf(a)) ?? [])
+      if (claim.wanted !== undefined) this.#decide(claim, claim.wanted);
+  }
+
+  finish(): void {
+    this.add([], () => undefined);
+  }
+
+  #decide(claim: Claim, wanted: PlannedRun): void {
+    const indexes = [this.#unmatched, ...this.#days.map(({ index }) => index)];
+    const near = new Set<Claim>();
+    for (const key of keysOf(claim))
+      for (const index of indexes) for (const other of index.get(key) ?? []) near.add(other);
+    near.delete(claim);
+    const rivals: { other: Claim; section: Section }[] = [];
+    for (const other of near) {
+      const knownS = toleranceOf(claim, other);
+      // The block of a stale run is unknown, so it may be the train's.
+      const sameS = knownS ?? (other.isStale && claim.vehicles.length > 0 ? 0 : undefined);
+      if (sameS === undefined) continue;
+      const overlapsOnSale = (toleranceS: number): boolean =>
+        claim.onSale.some((plan) => other.onSale.some((each) => sharedSection(plan, each, toleranceS)));
+      if (overlapsOnSale(sameS)) {
+        // Closing stops of a run on sale would refund passengers whose train runs, so the pair is only reported, and only once.
+        const stays = other.wanted ? other.granted : other.onSale[0];
+        const section =
+          stays && knownS !== undefined && !other.isAmbiguous && sharedSection(wanted, stays, sameS);
+        if (section) this.#report(wanted, [{ other, section }], 'sold-twice', []);
+        continue;
+      }
+      // A stale run keeps its section, also if the other portions have moved to other times.
+      const movedS = MOVED_MS_MAX / 1_000;
+      const mayHaveMoved = other.isStale && sameS > 0 && !overlapsOnSale(movedS);
+      for (const plan of [...other.onSale, other.granted]) {
+        const section = plan && sharedSection(wanted, plan, mayHaveMoved ? movedS : sameS);
+        if (section) rivals.push({ other, section });
+      }
+    }
+    const granted = rivals.length === 0 ? wanted : freePart(wanted, claim.onSale, rivals);
+    if (granted !== undefined) claim.granted = granted;
+    if (rivals.length === 0) return;
+    this.changed.set(idOf(claim.run), granted);
+    const selling = [claim, ...rivals.map(({ other }) => other)].flatMap(
+      (each) => each.granted ?? each.onSale[0] ?? [],
+    );
+    const outcome = granted ? 'shortened' : claim.onSale.length > 0 ? 'unchanged' : 'left-out';
+    this.#report(wanted, rivals, outcome, lostRides(wanted, selling));
+  }
+
+  #report(
+    { run, stops }: RunPlan,
+    rivals: readonly { other: Claim; section: Section }[],
+    outcome: SharedSeats['outcome'],
+    lost: readonly Rides[],
+  ): void {
+    this.shared.push({
+      run,
+      others: [...new Set(rivals.map(({ other }) => other.run))],
+      from: stops[Math.min(...rivals.map(({ section }) => section.from))]!.name,
+      to: stops[Math.max(...rivals.map(({ section }) => section.to))]!.name,
+      outcome,
+      lost,
+    });
+  }
+}
+
+function claimOf(
+  { plan, number, there, isForeign }: Train,
+  detailOf: (there: RunSummary) => RunPlan | undefined,
+): Claim[] {
+  if (there?.cancelled) return [];
+  const detail = there && detailOf(there);
+  return [
+    {
+      run: plan.run,
+      numbers: number === '' ? [] : [...trainNumbers(number), ...trainNumbers(there?.run.train ?? '')],
+      vehicles: plan.vehicles ?? [],
+      onSale: there === undefined ? [] : detail ? [detail, ...retimed(detail, plan)] : [plan],
+      ...(!isForeign && { wanted: plan }),
+    },
+  ];
+}
+
+/** Returns the seats that a run has on sale at the times of its new plan: within that plan, and beyond it if the train is cut short. */
+function retimed(onSale: RunPlan, plan: RunPlan): RunPlan[] {
+  const section = sectionOnSale(plan, onSale);
+  const stop = plan.stops[section.from];
+  const before = stop && onSale.stops.find((each) => isSameStation(each, stop));
+  if (stop === undefined || before === undefined) return [];
+  return [
+    { ...limitedTo(plan, section), coaches: onSale.coaches },
+    { ...onSale, dayStartMs: plan.dayStartMs + 1_000 * (stop.departureS - before.departureS) },
+  ];
+}
+
+/** Two trains are compared only if they have one of these keys in common. */
+const keysOf = ({ numbers, vehicles, onSale, wanted }: Claim): string[] => [
+  ...numbers.map((number) => `number ${number}`),
+  ...vehicles,
+  ...[...new Set([...onSale, ...(wanted ? [wanted] : [])])].flatMap(({ stops, dayStartMs }) =>
+    stops.slice(0, -1).map(({ station, departureS }) => `${dayStartMs / 1_000 + departureS} ${station}`),
+  ),
+];
+
+/**
+ * Trains with different numbers, or in different blocks, have their own coaches even if they are coupled. If the feed says neither,
+ * trains with exactly the same times may be one.
+ * @returns how much the times of the two may differ if they are one train, or undefined if they are two trains
+ */
+function toleranceOf(one: Claim, other: Claim): number | undefined {
+  const keys = ['numbers', 'vehicles'] as const;
+  if (keys.some((key) => one[key].some((each) => other[key].includes(each)))) return SAME_TIME_S;
+  return keys.some((key) => one[key].length > 0 && other[key].length > 0) ? undefined : 0;
+}
+
+/** Returns the section of the feed's plan between the first and the last of its stations that the published run sells. */
+function sectionOnSale({ stops }: RunPlan, onSale: RunPlan): Section {
+  const { from, to } = soldSection(onSale);
+  const sold = onSale.stops.slice(from, to + 1);
+  const isSold = (stop: StopTime): boolean => sold.some((each) => isSameStation(stop, each));
+  return { from: stops.findIndex(isSold), to: stops.findLastIndex(isSold) };
+}
+
+/** Forbids every journey outside the section. */
+const limitedTo = <Plan extends RunPlan>(plan: Plan, { from, to }: Section): Plan => ({
+  ...plan,
+  stops: plan.stops.map((stop, at) => ({
+    ...stop,
+    ...((at < from || at >= to) && (at !== to || to < plan.stops.length - 1) && { boarding: 'none' }),
+    ...((at <= from || at > to) && (at !== from || from > 0) && { alighting: 'none' }),
+  })),
+});
+
+/**
+ * Limits a plan to its longest section that no rival sells, because a run cannot forbid journeys across a gap.
+ * @returns undefined if there is no such section, or if it lacks a part that the run has on sale
+ */
+function freePart(
+  plan: PlannedRun,
+  [onSale]: readonly RunPlan[],
+  rivals: readonly { readonly section: Section }[],
+): PlannedRun | undefined {
+  const free: { from: number; to: number }[] = [];
+  for (let at = 0; at < plan.stops.length - 1; at += 1) {
+    if (rivals.some(({ section }) => section.from <= at && at < section.to)) continue;
+    const last = free.at(-1);
+    if (last?.to === at) last.to += 1;
+    else free.push({ from: at, to: at + 1 });
+  }
+  const kept = onSale && sectionOnSale(plan, onSale);
+  return free
+    .filter(({ from, to }) => kept === undefined || (from <= kept.from && kept.to <= to))
+    .sort((a, b) => b.to - b.from - (a.to - a.from))
+    .map((section) => limitedTo(plan, section))
+    .find((limited) => soldSection(limited).from < soldSection(limited).to);
+}
+
+/** Returns the rides of the plan that none of the runs sells. Origins with the same destinations are listed together. */
+function lostRides(plan: RunPlan, selling: readonly RunPlan[]): Rides[] {
+  const reachable = ({ stops }: RunPlan, origin: StopTime): StopTime[] => {
+    const from = stops.findIndex((stop) => isSameStation(stop, origin) && stop.boarding !== 'none');
+    return from < 0 ? [] : stops.slice(from + 1).filter(({ alighting }) => alighting !== 'none');
+  };
+  const origins = plan.stops.map((origin) => {
+    const sold = selling.flatMap((each) => reachable(each, origin));
+    const lost = reachable(plan, origin).filter((stop) => !sold.some((each) => isSameStation(stop, each)));
+    return { from: origin.name, to: lost.map(({ name }) => name) };
+  });
+  return [...groupBy(origins, ({ to }) => (to.length > 0 ? [to.join('\n')] : [])).values()].map((same) => ({
+    from: same.map(({ from }) => from),
+    to: same[0]!.to,
+  }));
+}

@@ -1,0 +1,263 @@
+/** Tests that an import sells each seat once if a feed lists a train in several trips, or changes it beyond recognition. */
+import { rmSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { renderFindings } from '../../src/cli/commands/timetable/round-report.js';
+import { runWith } from '../../src/cli/testing/fakes.js';
+import { EXIT } from '../../src/proto/exit-codes.js';
+import { TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
+import { parseLayouts } from '../../src/railway/timetable/layout/layout-file.js';
+import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
+import { DEFAULTS, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
+import { filesOf, planOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
+
+const [FIRST, SECOND, THIRD] = ['2026-12-01', '2026-12-02', '2026-12-03'];
+const trip = (id: string, calls: string, number = '101', more: Partial<Trip> = {}): Trip => ({
+  id,
+  calls,
+  number,
+  ...more,
+});
+const DIVIDING = [trip('d', 'A 480, B 540, C 600, D 660'), trip('e', 'A 480, B 540, C 600, E 670')];
+const OWN_COACHES = parseLayouts(
+  `layouts:
+  front: { coaches: [{ coach: 1, class: second, rows: 3, letters: ABCD }] }
+  rear: { coaches: [{ coach: 2, class: second, rows: 3, letters: ABCD }] }
+rules: [{ trains: [101], stations: [Stop E], layout: rear }, { layout: front }]`,
+  'layout.yaml',
+);
+
+async function railwayWith(trips: readonly Trip[], days = 1): Promise<RailwayInMemory> {
+  const railway = new RailwayInMemory();
+  await railway.import({ trips }, { days });
+  return railway;
+}
+
+function folderOf(trips: readonly Trip[]): string {
+  const path = writeFeed(filesOf({ trips }));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  return path;
+}
+
+describe('trips of one train', () => {
+  it.each<[string, Trip[], string[], string]>([
+    [
+      'of which a later one covers the first',
+      [trip('s', 'A 480, B 540'), trip('l', 'A 480, B 540, C 600')],
+      ['main 101: A B C'],
+      '',
+    ],
+    ['that divide', DIVIDING, ['main 101/d: A B C D', 'main 101/e: C E'], 'A B > E'],
+    [
+      'that merge after calling at one station at different times',
+      [
+        trip('n', 'E 720, F 900, H 1080, I 1140', 'NJ 2/77'),
+        trip('w', 'F 780, G 840, H 1080, I 1140', 'IC 3/77'),
+      ],
+      ['main NJ 2/77: E F H I', 'main IC 3/77: F G H'],
+      'G > I',
+    ],
+    [
+      'that share their middle',
+      [trip('x', 'A 400, B 420, C 440, D 460, E 480, F 500'), trip('y', 'P 400, B 420, C 440, Q 465, R 485')],
+      ['main 101/x: A B C D E F', 'main 101/y: C Q R'],
+      'P > B C Q R; B > Q R',
+    ],
+    [
+      'that differ in a halt',
+      [trip('x', 'A 400, B 420, D 460'), trip('y', 'A 400, C 440, D 460')],
+      ['main 101/x: A B D'],
+      'A > C; C > D',
+    ],
+    [
+      'that differ by a minute',
+      [trip('x', 'A 400, B 420'), trip('y', 'A 401, B 421')],
+      ['main 101/x: A B'],
+      '',
+    ],
+    [
+      'without numbers',
+      DIVIDING.map((each) => ({ ...each, number: '' })),
+      ['main d: A B C D', 'main e: C E'],
+      'A B > E',
+    ],
+    [
+      'in one block',
+      DIVIDING.map((each) => ({ ...each, number: each.id, block: 'b' })),
+      ['main d: A B C D', 'main e: C E'],
+      'A B > E',
+    ],
+  ])('%s sell each section once', async (_, trips, runs, lost) => {
+    const railway = new RailwayInMemory();
+    const { shared } = await railway.import({ trips });
+    expect(railway.on()).toEqual(runs);
+    const rides = shared
+      .flatMap((each) => each.lost)
+      .map(({ from, to }) => `${from.join(' ')} > ${to.join(' ')}`);
+    expect(rides.join('; ').replaceAll('Stop ', '')).toBe(lost);
+    expect(await railway.import({ trips })).toMatchObject({
+      published: 0,
+      differing: [],
+      cancelled: [],
+      shared,
+    });
+  });
+
+  it.each<[string, Trip[]]>([
+    ['numbers', DIVIDING.map((each) => ({ ...each, number: each.id }))],
+    ['blocks and no numbers', DIVIDING.map((each) => ({ ...each, number: '', block: each.id }))],
+  ])('are two trains if they have different %s', async (_, trips) => {
+    expect((await railwayWith(trips)).on()).toEqual(['main d: A B C D', 'main e: A B C E']);
+  });
+
+  it('sell a section once if they belong to different service dates, also in separate imports', async () => {
+    const trips = [trip('d', 'A 1400, B 1450, C 1470, D 1490'), trip('e', 'B 10, C 30, E 55')];
+    const railway = await railwayWith(trips);
+    await railway.import({ trips }, { from: SECOND });
+    expect(railway.on(SECOND)).toEqual(['main 101/d: A B C D', 'main 101/e: C E']);
+  });
+
+  it('leave a section to the run that has it on sale', async () => {
+    const railway = await railwayWith([DIVIDING[0]!]);
+    const tally = await railway.import({
+      trips: [trip('e', 'A 480, B 540, C 600, E 670, F 700'), DIVIDING[0]!],
+    });
+    expect([railway.on(), tally.differing]).toEqual([['main 101: A B C D', 'main 101/e: C E F'], []]);
+  });
+
+  it('are all on sale once each has its own coaches', async () => {
+    const railway = await railwayWith(DIVIDING);
+    const tally = await railway.import({ trips: DIVIDING }, { layouts: OWN_COACHES });
+    railway.amend(tally);
+    expect([railway.on(), tally.shared, railway.keys.size]).toEqual([
+      ['main 101/d: A B C D', 'main 101/e: A B C E'],
+      [],
+      0,
+    ]);
+  });
+
+  it('are reported and left unchanged if an earlier version has published both', async () => {
+    const railway = await railwayWith(DIVIDING);
+    for (const plan of (await planOf({ trips: DIVIDING })).runs()) railway.runs.set(nameOf(plan.run), plan);
+    expect(await railway.import({ trips: DIVIDING })).toMatchObject({
+      published: 0,
+      differing: [],
+      cancelled: [],
+      shared: [{ outcome: 'sold-twice', from: 'Stop A', to: 'Stop C' }],
+    });
+  });
+
+  it('extend the short trip that an earlier version has kept', async () => {
+    const trips = [trip('s', 'A 480, B 540'), trip('l', 'A 480, B 540, C 600')];
+    const railway = await railwayWith(trips.slice(0, 1));
+    const tally = await railway.import({ trips });
+    railway.amend(tally);
+    expect([railway.on(), tally.cancelled]).toEqual([['main 101: A B C'], []]);
+  });
+
+  it('make the import publish the rest, name the lost rides and exit with 1', async () => {
+    const railway = new RailwayInMemory();
+    const path = folderOf([...DIVIDING, trip('o', 'D 800, A 900', '102')]);
+    const args = [
+      'timetable',
+      'import',
+      path,
+      '--from',
+      FIRST,
+      '--layout',
+      'examples/layouts/one-class.yaml',
+    ];
+    const named =
+      'from Stop A to Stop C, and does not sell that section. Not on sale: from Stop A, Stop B to Stop E';
+    expect((await runWith([...args, '--dry-run'], {})).stdout).toContain(named);
+    const { code, stdout, stderr } = await runWith(args, {
+      tickets: railway.client.tickets,
+      kv: railway.client.kv,
+    });
+    expect([code, railway.runs.size]).toEqual([EXIT.refused, 3]);
+    expect(stdout).toContain(named);
+    expect(stderr).toContain('its own coach numbers');
+  });
+
+  it('do not stop a follower, which names the lost rides', async () => {
+    const railway = new RailwayInMemory();
+    const path = folderOf(DIVIDING);
+    const round = await new TimetableFollower({
+      client: async () => railway.client,
+      source: () => ({ ...DEFAULTS, path, layout: DEFAULTS.layouts }),
+      values: { isWhole: true },
+      clock: { nowMs: () => DEFAULTS.nowMs, wait: async () => undefined },
+    }).round();
+    expect(round.tally.published).toBe(14);
+    expect(renderFindings(round)).toMatch(
+      /Not on sale: from Stop A, Stop B to Stop E[\s\S]*its own coach numbers/,
+    );
+  });
+});
+
+describe('a decision', () => {
+  it.each([true, false])('applies only on the date of the question (whole feed: %s)', async (isWhole) => {
+    const railway = await railwayWith([trip('t', 'A 480, B 540')], 3);
+    railway.cancel([{ line: 'main', train: '101', date: SECOND }]);
+    const decisions = new Map([['901', undefined]]);
+    const tally = await railway.import(
+      { trips: [trip('t', 'A 480, B 540', '901')] },
+      { days: 3, isWhole, decisions },
+    );
+    expect([tally.published, tally.cancelled]).toEqual([1, []]);
+    expect(railway.on(SECOND)).toContain('main 901: A B');
+  });
+
+  it('does not move a train to another run without a question', async () => {
+    const trips = [trip('t', 'A 480, B 540'), trip('u', 'A 600, B 660', '103')];
+    const tally = await (await railwayWith(trips)).import(
+      { trips },
+      { decisions: new Map([['101', '103']]) },
+    );
+    expect(tally).toMatchObject({ alreadyThere: 2, differing: [], cancelled: [] });
+  });
+});
+
+describe('a train whose times change', () => {
+  it.each([
+    ['the next service date', 'A 1435, B 1470', 'A 5, B 40', THIRD],
+    ['the previous service date', 'A 5, B 40', 'A 1435, B 1470', FIRST],
+  ])('together with its move to %s is ambiguous', async (_, before, after, from) => {
+    const railway = new RailwayInMemory();
+    await railway.import({ trips: [trip('t', before)] }, { from: SECOND });
+    expect(await railway.import({ trips: [trip('t', after)] }, { from })).toMatchObject({
+      published: 0,
+      ambiguous: [{ candidates: [{ train: '101', date: SECOND }] }],
+    });
+  });
+
+  it('across midnight keeps the run of its own departure once that is decided', async () => {
+    const railway = await railwayWith([trip('t', 'A 1435, B 1470')], 2);
+    const feed = { trips: [trip('t', 'A 5, B 40')] };
+    const options = { from: SECOND, days: 2 };
+    expect(await railway.import(feed, options)).toMatchObject({ published: 0, differing: [], cancelled: [] });
+    railway.amend(await railway.import(feed, { ...options, decisions: new Map([['101', '101']]) }));
+    expect([...railway.runs.values()].map(({ stops }) => stops[0]!.departureS / 60)).toEqual([1_445, 1_445]);
+    expect(await railway.import(feed, options)).toMatchObject({
+      alreadyThere: 2,
+      ambiguous: [],
+      cancelled: [],
+    });
+  });
+
+  it('together with all its stations is ambiguous', async () => {
+    const other = trip('u', 'C 600, D 660', '103');
+    const railway = await railwayWith([trip('t', 'A 480, B 540'), other]);
+    expect(await railway.import({ trips: [trip('t', 'X 485, Y 545'), other] })).toMatchObject({
+      published: 0,
+      cancelled: [],
+      ambiguous: [{ candidates: [{ train: '101' }] }],
+    });
+  });
+
+  it('is not confused with the last train of the day before that shares its name', async () => {
+    const trips = [trip('early', 'A 10, B 40', 'Star'), trip('late', 'A 1390, B 1420', 'Star')];
+    expect(await (await railwayWith(trips)).import({ trips }, { from: SECOND })).toMatchObject({
+      published: 2,
+    });
+  });
+});
