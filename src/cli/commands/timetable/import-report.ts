@@ -2,8 +2,12 @@
 
 import type { RunKey } from '../../../client/index.js';
 import { groupBy } from '../../../railway/timetable/group-by.js';
-import { describeAmbiguity, describeShared } from '../../../railway/timetable/match/ambiguity-record.js';
-import { needsAction, type SharedSeats } from '../../../railway/timetable/match/portions.js';
+import { describeAmbiguity } from '../../../railway/timetable/match/ambiguity-record.js';
+import {
+  describeShared,
+  needsAction,
+  type SharedSeats,
+} from '../../../railway/timetable/match/portion-report.js';
 import { IMPORT_REASON } from '../../../railway/timetable/publish/plan-difference.js';
 import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';

@@ -7,11 +7,8 @@ import { exceededDays } from '../../../railway/timetable/amend/cancellation-limi
 import { previewChanges, type RunChanges } from '../../../railway/timetable/amend/run-changes.js';
 import { checkFeedFares, type FareCoverage } from '../../../railway/timetable/fares/fare-coverage.js';
 import { matchFeed, publishedIds } from '../../../railway/timetable/match/match-feed.js';
-import {
-  type SharedSeats,
-  separatePortions,
-  sharedSeatsOf,
-} from '../../../railway/timetable/match/portions.js';
+import type { SharedSeats } from '../../../railway/timetable/match/portion-report.js';
+import { separatePortions, sharedSeatsOf } from '../../../railway/timetable/match/portions.js';
 import { Published } from '../../../railway/timetable/match/published.js';
 import {
   type ExceededLimit,

@@ -6,7 +6,7 @@ import { AMBIGUOUS_KEYS, readAmbiguous, SHARED_SEATS_KEYS } from '../../../rules
 import { groupBy } from '../group-by.js';
 import type { Ambiguity } from './match-date.js';
 import type { MatchedFeed } from './match-feed.js';
-import { needsAction, type SharedSeats } from './portions.js';
+import { describeShared, needsAction } from './portion-report.js';
 
 const CANDIDATES_SHOWN = 3;
 
@@ -17,19 +17,6 @@ export function describeAmbiguity({ run, departs, candidates }: Ambiguity): stri
   const more = candidates.length - names.length;
   return `${run.train} (${departs} on ${run.date}) may be the published train ${names.join(' or ')}${more > 0 ? ` or ${more} more` : ''}`;
 }
-
-export function describeShared({ run, others, from, to, outcome, lost }: SharedSeats): string {
-  const shared = `${run.line} ${run.train} ${run.date} has the coaches of ${others.map(({ train }) => train).join(' and ')} from ${from} to ${to}`;
-  const rides = lost.map((each) => `from ${each.from.join(', ')} to ${each.to.join(', ')}`).join('; ');
-  return `${shared}, ${OUTCOMES[outcome]}${rides === '' ? '' : `. Not on sale: ${rides}`}`;
-}
-
-const OUTCOMES: Record<SharedSeats['outcome'], string> = {
-  shortened: 'and does not sell that section',
-  'left-out': 'and is not published',
-  unchanged: 'in the new timetable, and is left unchanged',
-  'sold-twice': 'and both sell those seats',
-};
 
 /** Replaces the records of the feed's lines and dates, and deletes those of dates before `expiredBefore`. */
 export async function recordAmbiguous(

@@ -35,7 +35,7 @@ import {
   withinLimit,
 } from './match-transfers.js';
 import { refuseOtherRailway, refuseRenamed } from './other-railway.js';
-import type { SharedSeats } from './portions.js';
+import type { SharedSeats } from './portion-report.js';
 import { Published, type Retry, type Tickets } from './published.js';
 import { comparableRuns, findWitnesses } from './witnesses.js';
 

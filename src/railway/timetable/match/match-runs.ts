@@ -10,6 +10,7 @@
  * move passengers to another train, so neither is done.
  */
 import type { RunKey, RunSummary } from '../../../client/index.js';
+import { DAY_MS } from '../../../rules/dates.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedRun } from '../timetable-plan.js';
 import { type Candidate, Pairs } from './pairs.js';
@@ -236,7 +237,8 @@ class DayMatcher {
     for (const kind of ['byName', 'byNumber'] as const)
       if (this.#balance(kind) >= 0)
         this.#pairs.settle(
-          open((each) => each[kind]),
+          // A train that seems to move by about a day has rather moved to another service date.
+          open((each) => each[kind] && 1_000 * each.shiftS < DAY_MS - MOVED_MS_MAX),
           costOf,
         );
   }

@@ -41,6 +41,10 @@ export function movedTrains(
     if (trip.number === '' || (trip.part?.first ?? 0) > 0) continue;
     const [{ date }, atMs] = [trip.planned.run, departureOf(trip.planned)];
     const own = runsOf(trip.number, date);
+    // Another portion of the train has the same number, and leaves at about the same time.
+    const { stops } = trip.planned;
+    const hasEnd = (run: RunSummary): boolean =>
+      run.fromName === stops[0]?.name || run.toName === stops.at(-1)?.name;
     const near = own.filter((run) => isNear(run, atMs));
     for (const run of near) explained.add(run);
     for (const [side, other] of (around.get(date) ?? []).entries()) {
@@ -48,7 +52,7 @@ export function movedTrains(
       const neighbours = runsOf(trip.number, other);
       if (other < first || other > last) {
         // The feed is not read for that date, so its train of this date stands in, a day earlier or later.
-        for (const run of neighbours) if (isNear(run, atMs + byMs)) explained.add(run);
+        for (const run of neighbours) if (isNear(run, atMs + byMs) && hasEnd(run)) explained.add(run);
         for (const run of own) if (isNear(run, atMs + byMs)) outside.add(run);
       }
       if (near.length === 0 && !isPlaced(trip))

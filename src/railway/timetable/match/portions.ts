@@ -25,34 +25,9 @@ import { groupBy } from '../group-by.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
 import type { MatchedFeed, MatchedRun } from './match-feed.js';
 import { idOf } from './match-runs.js';
+import type { Rides, SharedSeats } from './portion-report.js';
 import type { Published } from './published.js';
 import { MOVED_MS_MAX } from './similarity.js';
-
-/** The rides from each of some stations to each of some others, by name. */
-export interface Rides {
-  readonly from: readonly string[];
-  readonly to: readonly string[];
-}
-
-export interface SharedSeats {
-  readonly run: RunKey;
-  /** The runs that have the same coaches on the section. */
-  readonly others: readonly RunKey[];
-  /** The names of the stations at which the section begins and ends. */
-  readonly from: string;
-  readonly to: string;
-  /**
-   * `shortened`: the run sells only the rest of its way. `left-out`: it is not published. `unchanged`: it is published, and its
-   * new plan is not applied. `sold-twice`: both runs already sell the section.
-   */
-  readonly outcome: 'shortened' | 'left-out' | 'unchanged' | 'sold-twice';
-  /** The rides of the trip that none of these runs sells. */
-  readonly lost: readonly Rides[];
-}
-
-/** False if the feed merely lists a part of a train twice, so that nothing is lost. */
-export const needsAction = ({ outcome, lost }: SharedSeats): boolean =>
-  lost.length > 0 || outcome === 'unchanged' || outcome === 'sold-twice';
 
 interface Claim {
   readonly run: RunKey;

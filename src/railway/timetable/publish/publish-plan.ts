@@ -1,6 +1,7 @@
 /** Publishes the plan of a GTFS feed, after matching it with the cluster and checking the cluster's limits. */
 import { type MatchOptions, matchFeed } from '../match/match-feed.js';
-import { type SharedSeats, separatePortions } from '../match/portions.js';
+import type { SharedSeats } from '../match/portion-report.js';
+import { separatePortions } from '../match/portions.js';
 import { Published } from '../match/published.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';

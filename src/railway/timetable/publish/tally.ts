@@ -2,7 +2,7 @@
 
 import type { RunKey, RunPlan, RunSummary } from '../../../client/index.js';
 import type { Ambiguity } from '../match/match-date.js';
-import type { SharedSeats } from '../match/portions.js';
+import type { SharedSeats } from '../match/portion-report.js';
 
 export interface Refused {
   readonly reason: string;
