@@ -11,6 +11,7 @@ export interface CallToNode {
     caller: string,
     role: CallerRole,
     prefixes: readonly string[] | undefined,
+    isClaimed: boolean,
     deadlineMs: number,
     request: Buffer,
   ): void;

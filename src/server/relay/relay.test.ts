@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { silentLogger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
+import type { Caller } from '../../proto/principal.js';
 import { ADMIN, AUDIT, CLIENT_SERVICES, TICKETS } from '../../proto/services.js';
 import type { Services } from '../node-api.js';
 import { NO_MESSAGE } from './call-messages.js';
@@ -27,6 +28,17 @@ it('has a method for every client RPC except QueryStream, whose queries are rela
   );
   const served = methodsOf({} as Services, () => {});
   expect(paths.filter((path) => !served.has(path))).toEqual([TICKETS.queryStream.path, AUDIT.record.path]);
+});
+
+it('passes on every field of the caller, because a cluster without TLS stores the seller only of a claimed one', async () => {
+  const caller: Required<Caller> = { id: 'orders', role: 'operator', prefixes: ['a/'], isClaimed: true };
+  const callers: Caller[] = [];
+  const relay = relayOf((call) => {
+    callers.push(call.caller);
+    call.done();
+  });
+  await relay.unary({ ...CONTEXT, caller }, NO_MESSAGE);
+  expect(callers).toEqual([caller]);
 });
 
 it('passes on a RailkvError in full, and hides the details of an internal error', async () => {

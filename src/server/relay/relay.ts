@@ -41,7 +41,17 @@ export class Relay {
    */
   begin({ path, caller, deadlineMs }: CallContext, request: Buffer, answers: Answers): number {
     const id = this.#open.add(answers);
-    this.#write('begin', id, path, caller.id, caller.role, caller.prefixes, deadlineMs, request);
+    this.#write(
+      'begin',
+      id,
+      path,
+      caller.id,
+      caller.role,
+      caller.prefixes,
+      caller.isClaimed === true,
+      deadlineMs,
+      request,
+    );
     return id;
   }
 

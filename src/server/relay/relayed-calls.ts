@@ -33,8 +33,14 @@ export function serveRelayedCalls(
 ): void {
   const calls: Calls = { write: mailbox.writer<CallToListener>(), streams: new Map(), log };
   mailbox.read<CallToNode>({
-    begin(id, path, caller, role, prefixes, deadlineMs, request) {
-      const call = new RelayedCall(calls, id, path, { id: caller, role, prefixes }, deadlineMs);
+    begin(id, path, caller, role, prefixes, isClaimed, deadlineMs, request) {
+      const call = new RelayedCall(
+        calls,
+        id,
+        path,
+        { id: caller, role, prefixes, ...(isClaimed && { isClaimed }) },
+        deadlineMs,
+      );
       try {
         (methods.get(path) ?? fail(`no method is registered for ${path}`))(call, request);
       } catch (error) {
