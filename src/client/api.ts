@@ -355,7 +355,7 @@ export interface TicketsApi {
 
   /**
    * Cancels a run permanently. Its held and sold orders end with a refund of the whole fare, except those whose journeys have ended.
-   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED or VERSION_TOO_OLD.
+   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED, VERSION_TOO_OLD, or INVALID_AMENDMENT if `sinceMs` is required.
    */
   cancelRun(cancellation: Cancellation, options?: CommandOptions): Promise<Amended>;
 
@@ -371,7 +371,8 @@ export interface TicketsApi {
   /**
    * Starts the reversible first stage of a cancellation. The sale stops, and buyers are notified and may return their tickets without
    * a fee, but no order ends. `cancelRun` confirms it. The call changes nothing if the run is suspended, or after `resumeRun` with `lift`.
-   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD if a node or a connected service is too old.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, INVALID_AMENDMENT if `sinceMs` is required, or VERSION_TOO_OLD if a node or a
+   *   connected service is too old.
    */
   suspendRun(request: SuspensionRequest, options?: CommandOptions): Promise<Replayable>;
 

@@ -169,6 +169,8 @@ const CHECKS: Record<BreakId, Check> = {
   'run-results': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose runs a program of your own may change' : undefined,
   'retry-option': takesPayments,
+  'dated-cancellations': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose departed runs a script may cancel' : undefined,
 };
 
 export interface UpgradeStep {

@@ -274,6 +274,7 @@ export function runSummaryFrom(run: pb.RunSummary): RunSummary {
     toName: run.toName,
     departureMs: run.departureMs,
     arrivalMs: run.arrivalMs,
+    ...(run.arrivalDelayS && { arrivalDelayS: run.arrivalDelayS }),
     stops: run.stops,
     ...(run.fromTimezone && { fromTimezone: run.fromTimezone }),
     ...(run.toTimezone && { toTimezone: run.toTimezone }),

@@ -244,7 +244,7 @@ export class Tickets implements TicketsApi {
         (each) =>
           (!options.suspended || (each.suspended ?? each.suspensionLifted)) &&
           (!options.cancelled || each.cancelled) &&
-          isNear(each.run.date, each.departureMs, each.arrivalMs),
+          isNear(each.run.date, each.departureMs, each.arrivalMs + 1_000 * (each.arrivalDelayS ?? 0)),
       );
       const last = page.at(-1)?.run;
       if (response.more && last !== undefined) {

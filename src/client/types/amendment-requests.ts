@@ -25,8 +25,8 @@ export interface Amendment {
   /** The names of blocks that end with the amendment, so that displaced passengers get their seats before waiters and other buyers. */
   readonly releaseBlocks?: readonly string[];
   /**
-   * When the change took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by that time
-   * are not changed. Set it if you enter a change some time after it happened.
+   * When the change took effect, in milliseconds since the epoch. Tickets whose journeys had ended by that time are not changed.
+   * It defaults to now, but dropping a stop needs it once the run is due to have left.
    */
   readonly sinceMs?: number;
 }
@@ -40,9 +40,9 @@ export interface Cancellation {
   /** If given, the cancellation is rejected unless the run's plan has this version. */
   readonly baseVersion?: number;
   /**
-   * When the cancellation took effect, in milliseconds since the epoch. Defaults to now, or to the `sinceMs` of the run's
-   * suspension. Tickets whose journeys had ended by that time are not changed. Set it if you enter a cancellation some time after it
-   * happened.
+   * When the cancellation took effect, in milliseconds since the epoch. Tickets whose journeys had ended by that time are not
+   * changed. It defaults to the `sinceMs` of the run's suspension, and is otherwise required once the run is due to have left. For a
+   * train that never left, pass any time before its departure.
    */
   readonly sinceMs?: number;
 }
@@ -63,6 +63,6 @@ export interface SuspensionRequest {
   readonly run: RunKey;
   /** The reason that passengers are given (1 to 200 characters). */
   readonly reason: string;
-  /** When the cancellation takes effect if it is confirmed, in milliseconds since the epoch. Defaults to now. */
+  /** When the cancellation takes effect if it is confirmed, in milliseconds since the epoch. It is required once the run is due to have left. */
   readonly sinceMs?: number;
 }

@@ -482,6 +482,8 @@ export interface RunSummary {
   readonly departureMs: number;
   /** The arrival time, in milliseconds since the epoch. */
   readonly arrivalMs: number;
+  /** How many seconds after `arrivalMs` the run is expected to end. Absent if it is on time, and below cluster level 32. */
+  readonly arrivalDelayS?: number;
   /** The number of stops. */
   readonly stops: number;
   /** The IANA time zone of the first stop. */

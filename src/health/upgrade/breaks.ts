@@ -266,6 +266,12 @@ export const BREAKS = {
       'railkv/client type RailkvClient > tickets > resumeRun > result > Promise[0] changed from void to object',
     ],
   },
+  'dated-cancellations': {
+    title:
+      'From level 32, cancelling or suspending a run that is due to have left, or dropping one of its stops, needs the time at which that took effect.',
+    gain: 'The railway kept the fares of a train that never left, because its passengers counted as arrived.',
+    step: 'Add `--since start`, `--since now` or a duration to each such `railkv run cancel` and `run amend` in a script, and `sinceMs` to each such call of the SDK or gRPC.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

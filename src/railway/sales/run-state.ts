@@ -1,5 +1,5 @@
 /** How late and how full a run is, and how a person's report changes its delays. The CLI, the console and the staff site share these. */
-import type { RunDetail, StopDelay } from '../../client/index.js';
+import { RailkvError, type RunDetail, type StopDelay } from '../../client/index.js';
 import { progressAt, takesTrainDelay } from '../../rules/trains/expected-times.js';
 import { sum } from './rules/refund-quote.js';
 
@@ -22,6 +22,16 @@ export function seatsOf(
     published: sum(inventory.map((each) => each.published)),
   };
 }
+
+/** Returns a time at which the run had reached no stop. A cancellation that takes effect then refunds every passenger. */
+export const beforeStartMs = ({ dayStartMs, stops }: RunDetail): number =>
+  Math.max(1, dayStartMs + 1000 * (stops[0]?.arrivalS ?? 0) - 1);
+
+/** Whether the cluster has refused a change because the run is due to have left, and the change does not state when it took effect. */
+export const needsSince = (error: unknown): boolean =>
+  error instanceof RailkvError &&
+  error.reason === 'INVALID_AMENDMENT' &&
+  error.metadata['field'] === 'since_ms';
 
 export interface GivenDelay {
   readonly delayS: number;

@@ -29,6 +29,17 @@ export function delaysOf({ asOfMs, arrivalS, departureS, reason }: pb.Delays.$Pr
 /** The time of the report is kept, so that an older report cannot bring the delay back. */
 const onTime = (asOfMs: number): Delays => ({ asOfMs, arrivalS: [], departureS: [], reason: '' });
 
+/** How many seconds after its timetabled arrival a run ends. Every stop counts, because a report may have no estimate for the last one. */
+export function arrivalDelayOf({ stops }: RunPlan, delays: Delays | undefined): number {
+  const expectedS = stops.map(({ arrivalS, departureS }, at) =>
+    Math.max(
+      arrivalS + (delays?.arrivalS[at] ?? 0),
+      at < stops.length - 1 ? departureS + (delays?.departureS[at] ?? 0) : 0,
+    ),
+  );
+  return Math.max(...expectedS) - stops.at(-1)!.arrivalS;
+}
+
 /** A plan with its delays, in the form that `expected-times.ts` takes. */
 export const timedRun = (
   { dayStartMs, stops }: RunPlan,

@@ -54,7 +54,7 @@ const RECORDED = [
   '705df69e90833a4b', // 20
   'b0c742b937a07435', // 21
   '835454cf3541cbb5', // 22
-  'e4163e6d50b0979c', // 23
+  '8e36b546bc4adf08', // 23
 ];
 
 const LIVES = [randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun].flatMap((lives) =>

@@ -80,10 +80,11 @@ export class Operator {
     };
     const { code, json } = await this.site.cli(await args(), [0, 1]);
     if (code === 0) return;
-    // An import may have amended the run a moment ago. The operator then follows the error's advice, once.
+    // An import may have amended the run a moment ago, or the train is due to have left. The operator then follows the error's advice, once.
     const { error } = json as { error?: { reason: string } };
     if (error?.reason === 'RUN_CHANGING') await this.site.driver.sleep(5_000);
-    await this.site.cli(await args());
+    const asksSince = error?.reason === 'INVALID_AMENDMENT';
+    await this.site.cli([...(await args()), ...(asksSince ? ['--since', 'now'] : [])]);
   }
 
   async #baseVersion(line: string, train: string, date: string): Promise<string[]> {

@@ -16,7 +16,7 @@ const NOTES = `Flags can be combined, and all but --start-at and --end-at can be
 --shift with --yes needs --base-version, which railkv timetable show and --dry-run print.
 A station is its name, its code, or the index of its stop, such as @3.
 A coach is its number, followed by settings: like (a coach to copy), class, rows, letters, windows, aisles and missing (seats, such as 1A+1B). A swapped coach keeps the settings that are not given.
-Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back. Journeys that have ended stay as they are. If the change took effect earlier, give --since, or correct it later with "railkv run backdate".`;
+Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back. Journeys that have ended stay as they are, so dropping a stop needs --since once the train is due to have left. Correct that time with "railkv run backdate".`;
 
 export function addAmend(parent: Command, cli: Cli) {
   const described = parent

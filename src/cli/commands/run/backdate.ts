@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { parseCount } from '../../options.js';
-import { backdating, changeOptions, changeRun } from './change-run.js';
+import { backdating, changeOptions, changeRun, SINCE_HELP } from './change-run.js';
 import { runOptions } from './run-options.js';
 
 export function addBackdate(parent: Command, cli: Cli): void {
@@ -12,7 +12,7 @@ export function addBackdate(parent: Command, cli: Cli): void {
       .command('backdate')
       .description('Correct an amendment or a cancellation that took effect earlier than recorded.'),
   )
-    .requiredOption('--since <duration>', 'how long ago the change took effect, such as 2h')
+    .requiredOption('--since <when>', SINCE_HELP)
     .option('--plan <version>', 'the plan version that the change created (default: the latest)');
   addExamples(
     command,

@@ -15,8 +15,9 @@ export function addCancel(parent: Command, cli: Cli): void {
     [
       'railkv run cancel --train G1 --date tomorrow --reason Typhoon --dry-run',
       'railkv run cancel --train G1 --date tomorrow --reason Typhoon --yes',
+      'railkv run cancel --train G1 --date today --reason Typhoon --since start',
     ],
-    'A cancellation cannot be undone. To stop the sale and keep the orders, use "railkv sale close". Passengers who have already arrived, by the timetable and the reported delay, keep their orders. If you enter a cancellation late, give --since. To correct that time later, repeat the command with an earlier --since. Cancelling a suspended train confirms its suspension, from the time at which that took effect.',
+    'A cancellation cannot be undone. To stop the sale and keep the orders, use "railkv sale close". Passengers who have already arrived, by the timetable and the reported delay, keep their orders. Once the train is due to have left, --since is therefore required. To correct that time later, repeat the command with an earlier --since. Cancelling a suspended train confirms its suspension, from the time at which that took effect.',
   );
   newPlanOptions(command).action((values) =>
     cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>

@@ -10,6 +10,7 @@ import {
 } from '../../../client/index.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { firstDepartureOf } from '../../../railway/sales/run-days.js';
+import { beforeStartMs, needsSince } from '../../../railway/sales/run-state.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -42,12 +43,15 @@ const POLL_MS = 250;
 const STALL_MS_MAX = 60_000;
 const VERSION_MAX = 1_000;
 
+export const SINCE_HELP =
+  'when the change took effect: start (before the train left), now, or a duration ago, such as 2h';
+
 /** The options of a command that makes a new version of the plan. */
 export const newPlanOptions = optionGroup((command: Command) =>
   changeOptions(
     command
       .option('--base-version <n>', "refuse unless the run's plan has this version")
-      .option('--since <duration>', 'how long ago the change took effect, such as 2h (default: now)'),
+      .option('--since <when>', SINCE_HELP),
   ),
 );
 
@@ -101,21 +105,23 @@ export async function changeRun(
       ? undefined
       : parseCount(values.baseVersion, '--base-version', 1, VERSION_MAX);
   const nowMs = invocation.terminal.now();
-  const sinceMs =
-    values.since === undefined ? undefined : Math.max(1, Math.floor(nowMs - parseDurationFlag(values.since)));
+  const since = values.since === undefined ? undefined : parseSince(values.since, nowMs);
   const client = await invocation.client();
   const found = await selectRun(client, { ...values, otherDay: values.otherDay === true }, invocation);
   if (!values.dryRun && !values.otherDay) refuseOtherDay(found);
   warnOfOtherRuns(found, invocation);
   const { run, title: name } = found;
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
+  const sinceMs = since?.(detail);
   const change = await prepare(client, detail, {
     run: detail.run,
     reason: values.reason ?? '',
     baseVersion: asked ?? detail.planVersion,
     ...(sinceMs && { sinceMs }),
   });
-  const preview = await change.preview();
+  const preview = await change.preview().catch((error: unknown) => {
+    throw withSinceAdvice(error);
+  });
   const warnings = warningsOf(
     detail,
     preview,
@@ -173,6 +179,22 @@ export async function changeRun(
   };
 }
 
+/** Returns a function of the run, because the flag is validated before the run is read. @throws UsageError */
+function parseSince(text: string, nowMs: number): (run: RunDetail) => number {
+  if (text === 'start') return beforeStartMs;
+  const agoMs = text === 'now' ? 0 : parseDurationFlag(text);
+  return () => Math.max(1, Math.floor(nowMs - agoMs));
+}
+
+const withSinceAdvice = (error: unknown): unknown =>
+  error instanceof RailkvError && needsSince(error)
+    ? new CommandFailed(error.reason, error.message, {
+        next: 'add --since start if the change applies from before the departure, as for a train that never left; --since now if the train has run until now; or how long ago it took effect, such as --since 45m',
+        metadata: error.metadata,
+        cause: error,
+      })
+    : error;
+
 /** --yes does not cover this case, because a script that passes it never sees the preview. */
 function refuseOtherDay({ otherDay }: FoundRun): void {
   if (otherDay === undefined) return;
@@ -204,7 +226,7 @@ async function applyOnce(change: Change, baseVersion: number): Promise<Amended> 
   try {
     return await change.apply();
   } catch (error) {
-    if (!(error instanceof RailkvError) || error.retry !== 'same-id') throw error;
+    if (!(error instanceof RailkvError) || error.retry !== 'same-id') throw withSinceAdvice(error);
     throw new CommandFailed(error.reason, `the change may or may not have been applied: ${error.message}`, {
       next:
         change.verb === 'backdate'

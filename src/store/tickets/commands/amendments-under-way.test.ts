@@ -1,7 +1,7 @@
 /** Tests amendments of a train that has departed. `Train.amend` also checks that each preview predicts the result. */
 import { describe, expect, it } from 'vitest';
 import { LIFE_CYCLE_ENTRY_FORMAT } from '../../../proto/versions.js';
-import { amend, delayed, MINUTE, STOPS, setRunning, T0 } from '../testing/commands.js';
+import { amend, delayed, MINUTE, STOPS, setRunning, suspend, T0 } from '../testing/commands.js';
 import { Train } from '../testing/train.js';
 
 const ARRIVAL_MS = T0 + 1000 * STOPS[1]!.arrivalS!;
@@ -39,7 +39,7 @@ describe('an amendment during the journey', () => {
     [0, UNTOUCHED],
   ])('decides by its own time, and not by that of its pass (%i ms after the arrival)', (afterMs, short) => {
     const train = trainAt(ARRIVAL_MS + afterMs);
-    train.send(amend(CANCEL));
+    train.send(amend({ ...CANCEL, sinceMs: train.nowMs }));
     train.replica.restart();
     train.nowMs += MINUTE;
     train.send();
@@ -82,10 +82,20 @@ describe('an amendment during the journey', () => {
     expect([train.summary('short'), train.summary('long')]).toEqual([UNTOUCHED, 'sold, 2-1B']);
   });
 
+  it('needs a time to cancel the run or drop a stop, unless a delay shows that the train has not left', () => {
+    const train = trainAt(ARRIVAL_MS);
+    const undated = [amend(CANCEL), amend({ stops: WITHOUT_SECOND }), suspend('suspend')];
+    expect(train.send(...undated)).toBe('INVALID_AMENDMENT');
+    expect(train.send(setRunning([600, 600, 600, 600]), amend(CANCEL))).toBe('done');
+  });
+
   it('has the same result whether a delay is entered before or after it', () => {
     const summaries = [true, false].map((isDelayFirst) => {
       const train = trainAt(DEPARTURE_MS);
-      const commands = [setRunning([180, 180, 180, 180]), amend({ stops: WITHOUT_SECOND })];
+      const commands = [
+        setRunning([180, 180, 180, 180]),
+        amend({ stops: WITHOUT_SECOND, sinceMs: train.nowMs }),
+      ];
       for (const command of isDelayFirst ? commands : commands.toReversed()) {
         train.send(command);
         while (train.run.adjusting) train.tick();

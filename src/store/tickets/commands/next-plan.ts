@@ -1,10 +1,12 @@
 /** Works out the plan that an Amend command gives a run, or why the command is refused. It changes nothing. */
 
 import type { pb } from '../../../proto/index.js';
+import { progressAt } from '../../../rules/trains/expected-times.js';
+import { timedRun } from '../delays.js';
 import { undated } from '../legacy/undated-progress.js';
 import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
 import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
-import { RunPlan, type Stop, stopsOf } from '../run-plan.js';
+import { mayAlight, mayBoard, RunPlan, type Stop, stopsOf } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 import { backdated, dated } from '../train-progress.js';
 import { nextStops } from './next-stops.js';
@@ -12,10 +14,40 @@ import { coachesProblem } from './plan-rules.js';
 
 const invalid = (message: string): Result => refuseWith('INVALID_AMENDMENT', message);
 
+/** The entry formats that the group uses. */
+interface Formats {
+  /** Amendments are dated, and can be backdated. */
+  readonly usesCorrections: boolean;
+  /** A run with orders can gain stops. */
+  readonly recordsFacts: boolean;
+  /** A change that ends journeys needs a time once the run has left. */
+  readonly keepsBooks: boolean;
+}
+
+/**
+ * Refuses a change that ends journeys and has no time, if the run is due to have left. The timetable cannot show whether the train
+ * did leave, and passengers who are taken to have arrived get no refund.
+ */
+export function refuseUndated(run: Run, nowMs: number): Result | undefined {
+  const plan = run.presentPlan;
+  if (progressAt(timedRun(plan, run.delays), nowMs).stopsLeft <= Math.max(0, plan.stops.findIndex(mayBoard)))
+    return undefined;
+  return refuseWith(
+    'INVALID_AMENDMENT',
+    'the train is due to have left, and passengers who have arrived get no refund: give the time at which the change took effect',
+    { field: 'since_ms' },
+  );
+}
+
+/** Whether passengers can no longer board or alight at a stop where they could. */
+const closesStop = (plan: RunPlan, next: RunPlan): boolean =>
+  next.continues(plan) &&
+  plan.stops.some((stop, at) =>
+    [mayBoard, mayAlight].some((may) => may(stop) && !may(next.stops[next.indexOf(at, plan.version)]!)),
+  );
+
 /**
  * @param amend must have valid fields
- * @param dates whether the group uses CORRECTIONS_ENTRY_FORMAT, in which amendments are dated and can be backdated
- * @param inserts whether the group uses FACTS_ENTRY_FORMAT, in which a run with orders can gain stops
  * @returns the amended plan, the present `plan` if the command would not change it, or a refusal. A backdated plan keeps its version.
  */
 export function nextPlan(
@@ -23,8 +55,7 @@ export function nextPlan(
   plan: RunPlan,
   amend: pb.Amend.$Properties,
   nowMs: number,
-  dates: boolean,
-  inserts: boolean,
+  { usesCorrections: dates, recordsFacts: inserts, keepsBooks }: Formats,
 ): RunPlan | Result {
   // A cancellation without a time of its own confirms the run's suspension.
   const sinceMs = Math.min(amend.sinceMs || (amend.cancel && run.suspension?.sinceMs) || nowMs, nowMs);
@@ -58,7 +89,8 @@ export function nextPlan(
   };
   // A cancellation is allowed even while orders are being adjusted to the previous amendment, because it ends every unfinished
   // journey.
-  if (amend.cancel) return amended({ cancel: true });
+  const undatedRefusal = keepsBooks && !amend.sinceMs ? refuseUndated(run, nowMs) : undefined;
+  if (amend.cancel) return (run.suspension ? undefined : undatedRefusal) ?? amended({ cancel: true });
   if (run.isAdjusting) return refuseChanging();
 
   const block = amend.releaseBlocks?.find((name) => !run.blocks.all.some((each) => each.name === name));
@@ -68,7 +100,8 @@ export function nextPlan(
   const coaches = nextCoaches(plan, amend);
   if (!Array.isArray(coaches)) return coaches;
   const next = amended({ ...route, coaches });
-  if (next.hash !== plan.hash) return refuseLimits(next) ?? next;
+  if (next.hash !== plan.hash)
+    return refuseLimits(next) ?? (closesStop(plan, next) ? undatedRefusal : undefined) ?? next;
   // The command repeats the latest amendment of its kind, so its only news can be an earlier time.
   const kind = route.stops.length > 0 ? 'stops' : 'coaches';
   return backdate(plan.amendments.findLastIndex((each) => each[kind]?.length) + 2);

@@ -2,6 +2,7 @@
 
 import { pb } from '../../../proto/index.js';
 import { hashOfPlan } from '../../../rules/trains/plan-hash.js';
+import { arrivalDelayOf } from '../delays.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { RunPlan } from '../run-plan.js';
 import type { PlanSummary } from '../runs/line-index.js';
@@ -34,7 +35,7 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
 /** Changes the plan immediately. The orders are adjusted by the following entries: see `amendment-pass.ts`. */
 export function amend(at: ApplyingCommand, run: Run, command: pb.Amend.$Properties): Result {
   if (run.plan === undefined) return runNotFound(at, run);
-  const next = nextPlan(run, run.plan, command, at.nowMs, at.state.usesCorrections, at.state.recordsFacts);
+  const next = nextPlan(run, run.plan, command, at.nowMs, at.state);
   if (!isPlan(next)) return next;
   const released = run.blocks.all.filter(({ name }) => command.releaseBlocks?.includes(name));
   for (const block of released) run.blocks.end(block);
@@ -59,6 +60,14 @@ export function indexRun({ state, rules }: Applying, run: Run): void {
   });
   state.runs.touch(run);
   state.touch(index);
+  indexDelay(state, run);
+}
+
+/** Writes the delay of the run's arrival to the index of its line, so that a listing knows which runs are still on their way. */
+export function indexDelay(state: Applying['state'], run: Run): void {
+  if (!state.keepsBooks) return;
+  const index = state.line(run.line);
+  if (index.setDelay(run.train, run.date, arrivalDelayOf(run.presentPlan, run.delays))) state.touch(index);
 }
 
 function openingsOf({ sale }: Run): PlanSummary {

@@ -7,7 +7,7 @@ import type { Run } from '../runs/run.js';
 import { withDelays } from '../train-progress.js';
 import { startNotifying } from './amendment-pass.js';
 import type { Applying } from './applying.js';
-import { changePlan } from './operator-commands.js';
+import { changePlan, indexDelay } from './operator-commands.js';
 import { runNotFound } from './purchase.js';
 
 /** The most that a report's time may be ahead of the group's time. A report dated further ahead would block later, correct reports. */
@@ -41,6 +41,7 @@ export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Prope
   // The report may show that the train had not yet come as far as an amendment assumed.
   const corrected = withDelays(plan, delays);
   if (corrected !== plan) changePlan(at, run, corrected);
+  indexDelay(at.state, run);
   at.state.runs.touch(run);
   return {};
 }

@@ -7,6 +7,7 @@ import { type Result, refuseCancelled } from '../refusals.js';
 import type { Run } from '../runs/run.js';
 import { startNotifying } from './amendment-pass.js';
 import type { Applying } from './applying.js';
+import { refuseUndated } from './next-plan.js';
 import { indexRun } from './operator-commands.js';
 import { runNotFound } from './purchase.js';
 
@@ -21,6 +22,8 @@ export function suspend(at: Applying, run: Run, { action, reason, sinceMs }: pb.
     // A lifted suspension blocks new ones, or else the feed that caused it would suspend the run again with its next snapshot.
     if (suspension !== undefined || isSuspensionLifted) return {};
     const { nowMs } = at;
+    const refusal = at.state.keepsBooks && !sinceMs ? refuseUndated(run, nowMs) : undefined;
+    if (refusal !== undefined) return refusal;
     run.setSuspension({ reason: reason ?? '', atMs: nowMs, sinceMs: Math.min(sinceMs || nowMs, nowMs) });
   } else if (action === ACTION_LIFT) {
     if (suspension === undefined) return {};

@@ -44,14 +44,11 @@ export function previewAmend(
   const { plan } = run;
   if (plan === undefined) throw errorOf(refuse('RUN_NOT_FOUND'));
   const dates = state.usesCorrections || level >= LEVEL_OF.corrections;
-  const next = nextPlan(
-    run,
-    plan,
-    amend,
-    Math.max(nowMs, state.timeMs),
-    dates,
-    state.recordsFacts || level >= LEVEL_OF.facts,
-  );
+  const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs), {
+    usesCorrections: dates,
+    recordsFacts: state.recordsFacts || level >= LEVEL_OF.facts,
+    keepsBooks: state.keepsBooks || level >= LEVEL_OF.safeDefaults,
+  });
   if (!isPlan(next)) throw errorOf(next);
   const rules: AdjustmentRules = {
     followsDisruptions: state.followsDisruptions || level >= LEVEL_OF.disruptions,

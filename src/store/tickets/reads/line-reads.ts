@@ -221,8 +221,8 @@ export function listRuns(
       const run = train.dates.get(date)!;
       const { suspended, suspensionLifted, cancelled, dayStartMs } = run;
       const { stops } = patternOf(train, run);
-      if (!isNear(date, dayStartMs + 1000 * stops[0]!.departureS, dayStartMs + 1000 * stops.at(-1)!.arrivalS))
-        continue;
+      const arrivalS = stops.at(-1)!.arrivalS + (run.arrivalDelayS ?? 0);
+      if (!isNear(date, dayStartMs + 1000 * stops[0]!.departureS, dayStartMs + 1000 * arrivalS)) continue;
       if (request.onlyCancelled && !cancelled) continue;
       if (request.onlySuspended && !suspended && !suspensionLifted) continue;
       if (runs.length === limit) return { runs, more: true };
@@ -255,6 +255,7 @@ function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Pro
     toName: last.name,
     departureMs: run.dayStartMs + 1000 * first.departureS,
     arrivalMs: run.dayStartMs + 1000 * last.arrivalS,
+    arrivalDelayS: run.arrivalDelayS ?? 0,
     stops: stops.length,
     fromTimezone: first.timezone || timezone,
     toTimezone: last.timezone || timezone,

@@ -174,6 +174,17 @@ export class LineIndex {
     this.timetable = {};
   }
 
+  /** Sets the delay of a run's arrival. It outdates no cache, because only listings use it. @returns whether the delay has changed */
+  setDelay(name: string, date: string, delayS: number): boolean {
+    const train = this.#trainOf(name);
+    const { arrivalDelayS = 0, ...run } =
+      train.dates.get(date) ?? fail('a delayed run is not in the index of its line');
+    if (arrivalDelayS === delayS) return false;
+    train.dates.set(date, delayS > 0 ? { ...run, arrivalDelayS: delayS } : run);
+    this.#dirtyTrains.add(train);
+    return true;
+  }
+
   /** Removes a retired run, the patterns that no other date of its train uses, and the train if it has no date left. */
   removeRun(name: string, date: string): void {
     const train = this.trains.get(name) ?? fail('a retired run is not in the index of its line');

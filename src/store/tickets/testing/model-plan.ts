@@ -150,6 +150,22 @@ export class ModelPlan {
     return typeof this.suspension === 'object' ? this.suspension.since : undefined;
   }
 
+  /** Whether the train is expected to have left the first stop that it serves. */
+  #hasLeft(now: number): boolean {
+    const { arrivalS, departureS } = this.#delays;
+    return this.#all
+      .slice(0, this.stations.indexOf(this.#served[0]!.station) + 1)
+      .every(
+        ({ arrival, departure }, at) =>
+          Math.max(arrival + 1000 * (arrivalS[at] ?? 0), departure + 1000 * (departureS[at] ?? 0)) <= now,
+      );
+  }
+
+  predictSuspend({ action, sinceMs }: pb.Suspend.$Properties, now: number): string {
+    if (this.cancelled) return 'RUN_CANCELLED';
+    return action === 1 && !this.suspension && !sinceMs && this.#hasLeft(now) ? 'INVALID_AMENDMENT' : 'done';
+  }
+
   /** Applies a Suspend command, whose actions are 1 to suspend, 2 to resume and 3 to lift. @returns whether buyers must be told */
   suspend({ action, sinceMs }: pb.Suspend.$Properties, now: number): boolean {
     const before = this.suspendedSince;
@@ -208,10 +224,14 @@ export class ModelPlan {
         : 'RUN_CANCELLED';
     if (isOutdated) return 'PLAN_CHANGED';
     if (amend.backdatedVersion) return amend.backdatedVersion > this.version ? 'INVALID_AMENDMENT' : 'done';
-    if (amend.cancel) return 'done';
+    const lacksTime = !amend.sinceMs && this.#hasLeft(now);
+    if (amend.cancel) return lacksTime && this.suspendedSince === undefined ? 'INVALID_AMENDMENT' : 'done';
     if (isAdjusting) return 'RUN_CHANGING';
     if (amend.removeCoaches?.some((number) => !this.#coaches.some((coach) => coach.number === number)))
       return 'COACH_NOT_FOUND';
+    const stations = amend.stops?.map(({ station }) => station) ?? [];
+    if (lacksTime && stations.length > 0 && this.#served.some(({ station }) => !stations.includes(station)))
+      return 'INVALID_AMENDMENT';
     const numbers = this.#coachesAfter(amend).map(({ number }) => number);
     return numbers.length === 0 || new Set(numbers).size < numbers.length ? 'INVALID_AMENDMENT' : 'done';
   }

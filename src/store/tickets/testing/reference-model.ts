@@ -310,7 +310,7 @@ export class ReferenceModel {
     if (!this.published) return 'RUN_NOT_FOUND';
     if (command.setSale) return 'done';
     if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting, this.now);
-    if (command.suspend) return this.plan.cancelled ? 'RUN_CANCELLED' : 'done';
+    if (command.suspend) return this.plan.predictSuspend(command.suspend, this.now);
     if (command.setRunning) return this.plan.predictDelays(command.setRunning.delays ?? {}, this.now);
     if (command.setBlock) return this.blocks.predict(command.setBlock, this.now, this.isAdjusting);
     if (command.purchase) return this.#predictPurchase(command.purchase);

@@ -49,9 +49,11 @@ export class Train {
     this.replica.apply(this.replica.machine.expireEntry(this.nowMs));
   }
 
-  /** Amends the run and adjusts all its orders. Checks that the amendment's preview predicted these effects. */
+  /** Amends the run, by default with effect from now, and adjusts all its orders. Checks that the preview predicted these effects. */
   amend(change: pb.Amend.$Properties): void {
-    const command = amend({ baseVersion: this.run.planVersion, ...change });
+    const { planVersion: baseVersion, suspension } = this.run;
+    const sinceMs = change.cancel && suspension ? 0 : this.nowMs;
+    const command = amend({ baseVersion, sinceMs, ...change });
     const { effects } = this.preview(command.amend ?? {});
     expect(this.send(command)).toBe('done');
     while (this.run.adjusting) this.tick();
