@@ -2,16 +2,14 @@
 import type { CallOptions, Line, RailkvClient, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
+import { expectedMs } from '../rules/trains/expected-times.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { dateIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';
 
-/**
- * A follower cancels a suspended run 30 minutes after its expected arrival. A listing has only the timetable's arrival, so this
- * leaves room for a delay.
- */
-const OVERDUE_MS = 3 * 3_600_000;
+/** A follower cancels a suspended run 30 minutes after its expected arrival, or leaves it to a person. */
+const OVERDUE_MS = 3_600_000;
 const READS_IN_FLIGHT = 16;
 const NAMED_MAX = 5;
 
@@ -31,7 +29,8 @@ export async function findSuspended(
 
 /** A suspension is only a note while its train is still due. Later it is a problem, because its passengers wait for their money. */
 export function suspensionProblems(runs: readonly RunSummary[], nowMs: number): Problem[] {
-  const isOverdue = ({ arrivalMs }: RunSummary): boolean => nowMs >= arrivalMs + OVERDUE_MS;
+  const isOverdue = ({ arrivalMs, arrivalDelayS }: RunSummary): boolean =>
+    nowMs >= expectedMs(arrivalMs, arrivalDelayS) + OVERDUE_MS;
   return [
     ...problemOf(
       'suspension-overdue',

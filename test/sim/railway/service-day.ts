@@ -99,7 +99,8 @@ export class ServiceDay {
     this.#flaps = !this.#flaps && random.chance(0.25);
     const round = await follower.poll(encodeSnapshot(feed, this.#reports, nowMs, this.#flaps, random));
     for (const { run, change } of round.applied) diary.note(`realtime: ${run.train} ${change}`);
-    for (const { train } of round.heldDays.flatMap(({ runs }) => runs)) this.#undecided.add(train);
+    for (const { train } of [...round.heldDays.flatMap(({ runs }) => runs), ...round.undecided])
+      this.#undecided.add(train);
     for (const [journey, { untilMs }] of this.#reports) {
       const isNews = journey.delay !== undefined && !journey.isDelayReported;
       if (isNews && delayKnownMs(journey) <= nowMs && nowMs <= untilMs) await this.#compareDelay(journey);
@@ -212,7 +213,7 @@ export class ServiceDay {
     );
   }
 
-  /** The train, which may be late, stops for good after a station. The operator enters that late, and may at first forget --since. */
+  /** The train, which may be late, stops for good after a station. The operator enters that late, and may at first give --since now. */
   #breakDown(journey: Journey): void {
     const { scene } = this;
     const { random, operator, diary } = scene;

@@ -73,6 +73,7 @@ function describe(
     notSuspended,
     heldDays,
     heldByRestore = [],
+    undecided,
     failed,
   }: RealtimeRound,
   amends: boolean,
@@ -87,7 +88,7 @@ function describe(
       .slice(0, 1)
       .map(
         ({ message }) =>
-          `still on sale although the feed cancels them: ${named(notSuspended.map(({ run }) => run))}, because ${message}. Their passengers are refunded 30 minutes after the last arrival if this process keeps running. To act now, use railkv sale close or railkv run cancel`,
+          `still on sale although the feed cancels them: ${named(notSuspended.map(({ run }) => run))}, because ${message}. Their passengers are refunded 30 minutes after the last arrival if this process keeps running and the feed cancels them until then. To act now, use railkv sale close or railkv run cancel`,
       ),
     ...heldDays.map(({ date, lost, published, runs }) => {
       const why = amends
@@ -98,6 +99,11 @@ function describe(
     ...(heldByRestore.length > 0
       ? [
           `not cancelled or amended, because the cluster was restored: ${named(heldByRestore)}. ${RELEASE_ADVICE}`,
+        ]
+      : []),
+    ...(undecided.length > 0
+      ? [
+          `still suspended, because the feed was not seen to cancel them at their arrival: ${named(undecided)}. Check whether they ran, then use railkv run resume or railkv run cancel`,
         ]
       : []),
     ...failed

@@ -1,7 +1,7 @@
 /**
  * The two stages of a cancellation that a realtime feed reports. Feeds often take a cancellation back, and a refund cannot be undone,
- * so the run is first only suspended. It is cancelled once it should have arrived and the feed has not taken the cancellation back.
- * The suspension is stored in the run, so a restart of the follower changes nothing.
+ * so the run is first only suspended. It is cancelled only if the follower has seen that the feed still cancels it at its arrival.
+ * Otherwise the train may have run, so a person decides. The follower never ends or confirms a suspension that a person has made.
  *
  * A through train that is cancelled only in its middle is suspended too, because dropping stops cannot end the journeys across that
  * gap. Only a person cancels such a run, because its other passengers travel.
@@ -10,6 +10,7 @@ import type { RunDetail, RunKey, StopTime } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { expectedAt } from '../../../rules/trains/expected-times.js';
+import { beforeStartMs } from '../../sales/run-state.js';
 import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { isServed } from '../publish/plan-difference.js';
 import { nameOf, type RunState } from './run-states.js';
@@ -17,16 +18,22 @@ import type { RunChange, Tickets } from './run-updates.js';
 
 /** A suspended run is cancelled this long after its last expected arrival. */
 const AFTER_ARRIVAL_MS = 30 * 60_000;
+/** A feed drops a trip when it is over, so a snapshot from this long before the arrival counts as its last word. */
+const LAST_WORD_MS = 5 * 60_000;
 /** How often the suspended runs are listed, to find those that another follower or an earlier process has suspended. */
 const LIST_EVERY_MS = 5 * 60_000;
 const CONCURRENCY = 8;
 /** The reason that passengers are given. */
 const CANCELLED_REASON = 'The railway has cancelled this train';
+/** It is stored with the run, and marks the suspension as the feed's, so it must not be reworded. */
 const SUSPENDED_REASON = "The railway's realtime information lists this train as cancelled";
 /** The start of the reason for a gap. It is stored with the run, and marks the suspension as one for a gap, so it must not be reworded. */
 const GAP_REASON = 'The train is cancelled only from ';
 
 const isForGap = ({ suspension }: RunDetail): boolean => suspension?.reason.startsWith(GAP_REASON) === true;
+
+export const isSuspendedByPerson = (run: RunDetail): boolean =>
+  run.suspension !== undefined && run.suspension.reason !== SUSPENDED_REASON && !isForGap(run);
 
 interface Pending {
   readonly run: RunKey;
@@ -41,14 +48,20 @@ interface Pending {
  * report of delays has shown the train on its way since. Journeys that had ended by that report are not refunded.
  */
 function effectiveMs(run: RunDetail): number {
-  const dueMs = run.dayStartMs + 1000 * (run.stops[0]?.arrivalS ?? 0);
-  return Math.max(1, dueMs - 1, run.delays?.asOfMs ?? 0);
+  return Math.max(beforeStartMs(run), run.delays?.asOfMs ?? 0);
 }
+
+const arrivalOf = (run: RunDetail): number => expectedAt(run, run.stops.findLastIndex(isServed), 'arrivalS');
 
 /** A cancellation that is first reported after the arrival must still last for a while, so that one wrong snapshot refunds nobody. */
 function confirmedMs(run: RunDetail, reportedMs: number): number {
-  const arrivalMs = expectedAt(run, run.stops.findLastIndex(isServed), 'arrivalS');
-  return Math.max(arrivalMs + AFTER_ARRIVAL_MS, reportedMs + STABLE_FOR_MS);
+  return Math.max(arrivalOf(run) + AFTER_ARRIVAL_MS, reportedMs + STABLE_FOR_MS);
+}
+
+/** The time from which a snapshot that cancels the run shows that the train has not run. */
+function provenMs(run: RunDetail, reportedMs: number): number {
+  const arrivalMs = arrivalOf(run);
+  return (reportedMs <= arrivalMs ? arrivalMs : reportedMs + STABLE_FOR_MS) - LAST_WORD_MS;
 }
 
 export const cancellation = (tickets: Tickets, run: RunDetail): RunChange => ({
@@ -65,6 +78,8 @@ export const cancellation = (tickets: Tickets, run: RunDetail): RunChange => ({
 /** The runs for which the feed's last word is CANCELED, and that are not cancelled yet. */
 export class PendingCancellations {
   readonly #pending = new Map<string, Pending>();
+  /** The time of the latest snapshot that cancelled each pending run. A new process does not know it. */
+  readonly #seenMs = new Map<string, number>();
   #listedMs = Number.NEGATIVE_INFINITY;
 
   /** The runs that await their cancellation, whether or not the feed still lists them. */
@@ -78,6 +93,13 @@ export class PendingCancellations {
 
   forget(run: RunKey): void {
     this.#pending.delete(nameOf(run));
+    this.#seenMs.delete(nameOf(run));
+  }
+
+  /** Records the pending runs that a snapshot cancels. */
+  observe(states: Iterable<RunState>, atMs: number): void {
+    for (const { planned, cancelled, mayBeCancelled } of states)
+      if ((cancelled || mayBeCancelled) && this.has(planned.run)) this.#seenMs.set(nameOf(planned.run), atMs);
   }
 
   /** Reads the suspended runs of the feed's lines from the cluster, unless that was done recently. */
@@ -100,9 +122,10 @@ export class PendingCancellations {
     const run = await tickets.run(key, { read: 'linearizable' });
     const { suspension, suspensionLifted } = run;
     if (mayHaveGap && (isForGap(run) || suspensionLifted)) return false;
-    if (suspension ?? suspensionLifted) await tickets.resumeRun(key);
+    const isOwn = !isSuspendedByPerson(run);
+    if (isOwn && (suspension ?? suspensionLifted)) await tickets.resumeRun(key);
     this.forget(key);
-    return suspension !== undefined;
+    return isOwn && suspension !== undefined;
   }
 
   /** Returns the suspension of a run with a gap, unless it has one already or no journey leads across the gap. */
@@ -123,10 +146,15 @@ export class PendingCancellations {
   }
 
   /**
-   * Returns the next stage of a run's cancellation, or undefined if none is due.
+   * Returns the next stage of a run's cancellation, `undecided` if a person has to decide, or undefined if nothing is due.
    * @param suspends whether the present snapshot is a reason to suspend the run
    */
-  nextStage(tickets: Tickets, run: RunDetail, suspends: boolean, nowMs: number): RunChange | undefined {
+  nextStage(
+    tickets: Tickets,
+    run: RunDetail,
+    suspends: boolean,
+    nowMs: number,
+  ): RunChange | 'undecided' | undefined {
     const { run: key, suspensionLifted } = run;
     // The suspension for a gap is never confirmed. It is replaced if the feed cancels the whole run.
     if (isForGap(run) && !suspends) return undefined;
@@ -138,7 +166,10 @@ export class PendingCancellations {
     else if (run.cancelled || unstoredMs === undefined) this.forget(key);
     if (run.cancelled || suspensionLifted) return undefined;
     const reportedMs = suspension?.atMs ?? unstoredMs;
-    if (reportedMs !== undefined && nowMs >= confirmedMs(run, reportedMs)) return cancellation(tickets, run);
+    if (reportedMs !== undefined && nowMs >= confirmedMs(run, reportedMs))
+      return (this.#seenMs.get(name) ?? 0) >= provenMs(run, reportedMs)
+        ? cancellation(tickets, run)
+        : 'undecided';
     if (suspension !== undefined || (!suspends && unstoredMs === undefined)) return undefined;
     const make = async (): Promise<void> => {
       try {

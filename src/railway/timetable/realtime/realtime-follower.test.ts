@@ -320,11 +320,49 @@ describe('a cancellation', () => {
     expect([railway.first.cancelled, railway.writes]).toEqual([undefined, 2]);
   });
 
-  it('is confirmed 30 minutes after the arrival, even if the trip has vanished and the follower was restarted', async () => {
+  const ARRIVAL_MS = CONFIRMED_MS - 30 * MINUTE;
+
+  it.each<[string, (railway: Railway) => unknown]>([
+    ['the follower was stopped', (railway) => Object.assign(railway, { follower: railway.start() })],
+    ['the feed was unreachable', () => {}],
+    ['the trip vanished from the feed', (railway) => railway.repeat(320, [])],
+  ])('is left to a person if %s before the arrival', async (_, interrupt) => {
+    const railway = new Railway();
+    await railway.repeat(2, [cancelled(0)]);
+    await interrupt(railway);
+    railway.nowMs = CONFIRMED_MS + 60 * MINUTE;
+    expect(await railway.poll([])).toMatchObject({ applied: [], undecided: [railway.first.run] });
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['cancelled']);
+  });
+
+  it('is not confirmed by a single snapshot after the arrival', async () => {
+    const railway = new Railway();
+    railway.nowMs = CONFIRMED_MS;
+    await railway.repeat(2, [cancelled(0)]);
+    expect(await railway.repeat(40, [])).toMatchObject({ undecided: [railway.first.run] });
+    expect(railway.first.cancelled).toBeUndefined();
+  });
+
+  it.each<[string, rt.ITripUpdate[], boolean]>([
+    ['omits it', [], false],
+    ['shows it as running', [trip(0)], false],
+    ['cancels it', [cancelled(0)], false],
+    ['cancels it, with --cancel-early', [cancelled(0)], true],
+  ])("leaves a person's suspension alone if the feed %s", async (_, updates, cancelsEarly) => {
+    const railway = new Railway(cancelsEarly);
+    await railway.tickets.suspendRun({ run: railway.first.run, reason: 'Storm warning' });
+    railway.nowMs = ARRIVAL_MS - 10 * MINUTE;
+    await railway.repeat(60, updates);
+    expect([railway.first.suspension?.reason, railway.writes]).toEqual(['Storm warning', 1]);
+  });
+
+  it('is confirmed 30 minutes after the arrival if the feed listed it until then, also after a restart', async () => {
     const railway = new Railway();
     railway.nowMs += 100 * MINUTE;
     await railway.poll([cancelled(0)]);
     railway.follower = railway.start();
+    railway.nowMs = ARRIVAL_MS - MINUTE;
+    await railway.poll([cancelled(0)]);
     railway.nowMs = CONFIRMED_MS - MINUTE;
     expect(await railway.poll([])).toMatchObject({ waiting: 1, applied: [] });
     expect([changes(await railway.poll([])), railway.sinceMs]).toEqual([['cancelled'], DEPARTURE_MS - 1]);
@@ -335,7 +373,10 @@ describe('a cancellation', () => {
     railway.isHeld = true;
     expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
     railway.nowMs = CONFIRMED_MS;
-    expect(await railway.poll([])).toMatchObject({ applied: [], heldByRestore: [railway.first.run] });
+    expect(await railway.poll([cancelled(0)])).toMatchObject({
+      applied: [],
+      heldByRestore: [railway.first.run],
+    });
     railway.isHeld = false;
     expect(changes(await railway.poll([]))).toEqual(['cancelled']);
   });
@@ -382,7 +423,7 @@ describe('a cancellation', () => {
     });
     expect(railway.writes).toBe(0);
     railway.nowMs = CONFIRMED_MS;
-    expect(changes(await railway.poll([]))).toEqual(['cancelled']);
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['cancelled']);
   });
 });
 
@@ -449,7 +490,7 @@ describe('a cancelled trip in the middle of a through train', () => {
     await railway.poll([cancelled(51)]);
     await railway.poll(PARTS.map(cancelled));
     railway.nowMs += 600 * MINUTE;
-    await railway.poll([]);
+    await railway.poll([cancelled(52)]);
     expect(through(railway).cancelled).toBe(true);
   });
 

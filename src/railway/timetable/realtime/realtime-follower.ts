@@ -11,7 +11,7 @@ import { progressAt } from '../../../rules/trains/expected-times.js';
 import { formatElapsed } from '../../../text/format.js';
 import { countLosses, type DayLosses, exceedsLimit } from '../amend/cancellation-limit.js';
 import { TimetableError } from '../finding.js';
-import { cancellation, PendingCancellations } from './cancellations.js';
+import { cancellation, isSuspendedByPerson, PendingCancellations } from './cancellations.js';
 import { DisruptionAges, type DueDisruptions, disruptionsOf } from './disruption-ages.js';
 import { nameOf, type RunState, type TripIndex } from './run-states.js';
 import { droppingStops, type RunChange, type Tickets, updateDelays } from './run-updates.js';
@@ -49,6 +49,8 @@ export interface RealtimeRound {
   readonly heldDays: (DayLosses & { readonly runs: readonly RunKey[] })[];
   /** The runs that would be cancelled or lose stops. It is present from a restore until `railkv timetable release`. */
   readonly heldByRestore?: RunKey[];
+  /** The suspended runs that should have arrived, and that the feed was not seen to cancel at that time. A person has to decide. */
+  readonly undecided: RunKey[];
   /** The runs that could not be updated. They are tried again with the next snapshot. */
   readonly failed: { readonly run: RunKey; readonly message: string }[];
 }
@@ -98,10 +100,12 @@ export class RealtimeFollower {
       notSuspended: [],
       heldDays: [],
       ...(isHeld && { heldByRestore: [] }),
+      undecided: [],
       failed: [],
     };
     await this.#sendDelays(states, atMs, tickets, round);
     if (this.amends) await this.#pending.refresh(tickets, index.lines, this.clock.monotonicMs());
+    this.#pending.observe(states.values(), atMs);
     // A feed drops each trip once it is over, which does not take back the cancellation of a whole through train.
     for (const [name, { planned, mayBeCancelled }] of states)
       if (mayBeCancelled && this.#pending.has(planned.run)) states.delete(name);
@@ -230,9 +234,17 @@ export class RealtimeFollower {
       const dropping = due && droppingStops(tickets, run, state, due);
       return dropping ?? this.#pending.suspendingForGap(tickets, run, state);
     }
+    if (isSuspendedByPerson(run)) {
+      this.#pending.forget(key);
+      return undefined;
+    }
     const next = this.amends ? this.#pending.nextStage(tickets, run, suspends, day.nowMs) : undefined;
     if (run.cancelled || run.suspensionLifted) return undefined;
     if (due !== undefined && !suspends) return cancellation(tickets, run);
+    if (next === 'undecided') {
+      round.undecided.push(key);
+      return undefined;
+    }
     if (next?.change !== 'cancelled') round.waiting += 1;
     return next;
   }
