@@ -13,8 +13,9 @@
 #   trains   train number patterns, where * matches any text and ? one character. C2909/C2912 matches if either number does.
 #   lines    line ids, as they are published
 #   routes   route_id values of the timetable
+#   stations names or stop_id values, of which the train calls at one. This tells apart the portions of a train that divides
 #   layout   the name of the layout
-# A rule without trains, lines or routes matches every train. An import warns of any other rule that applies to no train.
+# A rule without trains, lines, routes or stations matches every train. An import warns of any other rule that applies to no train.
 layouts:
   sixteen-coaches: # 24 business, 112 first, 1,045 second
     coaches:

@@ -1,5 +1,9 @@
 # One seat layout for every train: 4 coaches of second class, with 60 seats each. `railkv start --feed` uses this file when no layout
-# file is given. china-high-speed.yaml documents the format.
+# file is given.
+#
+# Each entry of `coaches` gives a coach number or a range, the seat class, the number of rows, and the seat letters of a row.
+# The first rule that matches a train chooses its layout, as in { trains: ["IC *"], layout: intercity }. A rule can also have `lines`,
+# `routes` or `stations`. The file china-high-speed.yaml of railkv's examples documents every key.
 layouts:
   four-coaches:
     coaches:

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { renderFindings } from '../../src/cli/commands/timetable/round-report.js';
 import { runWith } from '../../src/cli/testing/fakes.js';
+import { findSharedSeats } from '../../src/health/doctor/shared-seats.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
 import { parseLayouts } from '../../src/railway/timetable/layout/layout-file.js';
@@ -144,6 +145,23 @@ describe('trips of one train', () => {
       cancelled: [],
       shared: [{ outcome: 'sold-twice', from: 'Stop A', to: 'Stop C' }],
     });
+    const examine = () => findSharedSeats(railway.client.tickets, ['main'], DEFAULTS.nowMs, {});
+    expect((await examine()).findings).toMatchObject([
+      {
+        message: `main 101/d and main 101/e both sell the same coaches from Stop A to Stop C, on 1 date from ${FIRST}`,
+      },
+    ]);
+    const separated = await railway.import({ trips: DIVIDING }, { layouts: OWN_COACHES });
+    railway.amend(separated);
+    expect([separated.shared, await examine()]).toEqual([[], { findings: [], doubts: [] }]);
+  });
+
+  it('are a doubt for the doctor if they have different numbers and the same stations and times', async () => {
+    const railway = await railwayWith([...DIVIDING, { ...DIVIDING[0]!, id: 'extra', number: '901' }]);
+    expect(await findSharedSeats(railway.client.tickets, ['main'], DEFAULTS.nowMs, {})).toEqual({
+      findings: [],
+      doubts: [expect.stringContaining('main 101/d and main 901 both sell the same coaches')],
+    });
   });
 
   it('extend the short trip that an earlier version has kept', async () => {
@@ -192,6 +210,12 @@ describe('trips of one train', () => {
       /Not on sale: from Stop A, Stop B to Stop E[\s\S]*its own coach numbers/,
     );
   });
+});
+
+it('leads from a train without a layout to a file that fits it', async () => {
+  const args = ['timetable', 'import', folderOf([DIVIDING[0]!]), '--from', FIRST, '--dry-run'];
+  const [, file = ''] = /cp\s+(\/\S+)\s+seats\.yaml/.exec((await runWith(args, {})).stderr) ?? [];
+  expect((await runWith([...args, '--layout', file], {})).code).toBe(EXIT.ok);
 });
 
 describe('a decision', () => {

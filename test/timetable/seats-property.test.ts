@@ -21,7 +21,7 @@ const ENDS = [0, 1, 2, 3, 5, 6, 7, 8];
 const MINUTES_APART = 20;
 /** When each true train is at position 0, in minutes. The last one crosses midnight. */
 const STARTS = [420, 900, 1_380];
-const [DAYS, DAY_MINUTES] = [2, 1_440];
+const DAY_MINUTES = 1_440;
 const FIRST_MS = Date.parse(`${DEFAULTS.from}T00:00+01:00`);
 
 const stationAt = (position: number, west: string, east: string): string =>
@@ -56,7 +56,7 @@ const version = fc.record({
   /** Whether a trip that starts after midnight is listed on the next service date. */
   wraps: fc.boolean(),
   hasOwnCoaches: fc.boolean(),
-  advances: fc.boolean(),
+  addsDate: fc.boolean(),
   amends: fc.boolean(),
   cancels: fc.boolean(),
 });
@@ -144,7 +144,7 @@ function expectEachCoachOnce(runs: readonly RunPlan[]): void {
 
 function expectEachRideSoldOrNamed(
   trips: readonly Trip[],
-  from: string,
+  days: number,
   runs: readonly RunPlan[],
   tally: Tally,
 ): void {
@@ -156,9 +156,9 @@ function expectEachRideSoldOrNamed(
   const known = new Set(
     plans.flatMap((plan) => [...ridesOf(plan)].map((ride) => Object.values(ride).join())),
   );
-  for (let day = 0; day < DAYS; day += 1)
+  for (let day = 0; day < days; day += 1)
     for (const trip of trips) {
-      const date = addDays(from, day);
+      const date = addDays(DEFAULTS.from, day);
       const calls = trip.calls.split(', ').map((call) => call.split(' ') as [string, string]);
       const id = trueTrain(Date.parse(`${date}T00:00+01:00`) + 60_000 * Number(calls[0]![1]), calls[0]![0]);
       const isMeant = (name: string): boolean => name.includes(` ${trip.number![0]}`);
@@ -183,19 +183,19 @@ it('puts no coach on sale twice on one section, and names each ride that is not 
     async (trains, versions) => {
       const railway = new RailwayInMemory();
       const onSale = (): RunPlan[] => [...railway.runs.values()].filter(({ cancelled }) => !cancelled);
-      let from = DEFAULTS.from;
+      let days = 2;
       for (const each of versions) {
-        from = addDays(from, Number(each.advances));
+        days += Number(each.addsDate);
         const trips = tripsOf(trains, each);
         const importFeed = (): Promise<Tally> =>
           railway.import(
             { trips: [...REGULARS, ...trips] },
-            { from, days: DAYS, layouts: layoutsOf(each.hasOwnCoaches) },
+            { days, layouts: layoutsOf(each.hasOwnCoaches) },
           );
         const tally = await importFeed();
         for (const { outcome } of tally.shared) outcomes.add(outcome);
         expectEachCoachOnce(onSale());
-        expectEachRideSoldOrNamed(trips, from, onSale(), tally);
+        expectEachRideSoldOrNamed(trips, days, onSale(), tally);
         if (each.cancels) railway.cancel(tally.cancelled);
         if (each.amends) railway.amend(tally);
         expectEachCoachOnce(onSale());

@@ -4,8 +4,11 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from '@commander-js/extra-typings';
+import { type RailkvClient, RailkvError } from '../../client/index.js';
+import { clusterTimeMs } from '../../health/cluster-view.js';
 import { type Diagnosis, runChecks } from '../../health/doctor/diagnosis.js';
-import { examine } from '../../health/doctor/examination.js';
+import { type Examination, examine } from '../../health/doctor/examination.js';
+import { findSharedSeats } from '../../health/doctor/shared-seats.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { formatBytes, plural } from '../../text/format.js';
 import { addExamples, type Cli } from '../cli.js';
@@ -18,7 +21,7 @@ import { findUpgradeSteps, type UpgradeStep } from './upgrade-checks.js';
 
 const NOTES = `Reports every problem that status reports. It also finds gaps and overlaps between key ranges, epochs on which placement and a
 group disagree, replicas that differ at the same checkpoint, replicas that are missing, orphaned or far behind,
-and holds that are past their deadline. Exit code 5 means that it found a problem.
+holds that are past their deadline, and runs of one train that sell the same seats. Exit code 5 means that it found a problem.
 
 Before an upgrade, run the doctor of the new release in the folder with the cluster file. Until the cluster has the new level, it
 also names each change of the release that concerns this cluster, with its step. Those do not change the exit code.
@@ -28,6 +31,7 @@ metrics of the processes that the cluster file lists. It contains no secret and 
 
 /** Less reclaimable space is not worth a note. A note is no finding, and does not change the exit code. */
 const NOTED_BYTES_MIN = 32 << 20;
+const DOUBTS_SHOWN = 20;
 
 export function addDoctor(parent: Command, cli: Cli): void {
   const command = parent
@@ -57,7 +61,8 @@ export function addDoctor(parent: Command, cli: Cli): void {
         () => examine(client, invocation.call),
         againMs > 0 ? recheck : undefined,
       );
-      const diagnoses = checked.map(({ check, findings: found }) => ({
+      const seats = await checkSeats(client, examination, invocation);
+      const diagnoses = [...checked, ...seats.diagnoses].map(({ check, findings: found }) => ({
         check,
         findings: found.map((each) => ({ ...each, next: invocation.pasteable(each.next) })),
       }));
@@ -73,6 +78,7 @@ export function addDoctor(parent: Command, cli: Cli): void {
           ({ nodeId, bytes }) =>
             `note: ${nodeId} could free about ${formatBytes(bytes)} of deleted data: ${invocation.pasteable(`railkv node compact ${nodeId}`)}\n`,
         );
+      notes.push(...seats.notes);
       const upgrade = await findUpgradeSteps(examination, client, invocation.call, values.config);
       notes.push(...upgrade.map((each) => renderStep(each, invocation)));
       return {
@@ -91,6 +97,35 @@ export function addDoctor(parent: Command, cli: Cli): void {
       };
     }),
   );
+}
+
+/** Only this command reads every line's runs, and it does so once, because a national timetable has many. */
+async function checkSeats(
+  client: RailkvClient,
+  { view, lines }: Examination,
+  invocation: Invocation,
+): Promise<{ diagnoses: Diagnosis[]; notes: string[] }> {
+  // A group without a leader is reported anyway, and reading from it would only wait for the timeout.
+  if (lines.length === 0 || view.groups.some(({ leader }) => leader === undefined))
+    return { diagnoses: [], notes: [] };
+  try {
+    const { findings, doubts } = await findSharedSeats(
+      client.tickets,
+      lines,
+      clusterTimeMs(view),
+      invocation.call,
+    );
+    const title = 'no two runs of a train sell the same seats';
+    const more =
+      doubts.length > DOUBTS_SHOWN ? [`${doubts.length - DOUBTS_SHOWN} more pairs of trains do so too`] : [];
+    const notes = [...doubts.slice(0, DOUBTS_SHOWN), ...more].map(
+      (each) => `note: ${each}: if they are one train, cancel one run, or give each its own coaches\n`,
+    );
+    return { diagnoses: [{ check: { claim: title, title, run: () => findings }, findings }], notes };
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return { diagnoses: [], notes: [`note: the runs were not checked for shared seats: ${error.message}\n`] };
+  }
 }
 
 function renderStep({ title, because, step }: UpgradeStep, { colours, terminal }: Invocation): string {

@@ -11,6 +11,7 @@ export type FindingKind =
   | 'replica-orphaned'
   | 'replica-behind'
   | 'holds-expired'
+  | 'seats-sold-twice'
   | 'low-memory';
 
 export interface Finding {

@@ -73,6 +73,19 @@ it.each([
 });
 
 it.each([
+  ['Tatranská Lomnica', 'Tatranská Polianka', 'D', false],
+  ['Spišská Belá', 'Spišská Nová Ves', 'D', false],
+  ['Banská Bystrica', 'Banská Bystrica mesto', 'D', true],
+  ['Bratislava hl.st.', 'Bratislava-Petržalka', 'D', true],
+  ['Manchester Piccadilly', 'Manchester Victoria', 'B', true],
+])('decides whether %s and %s (%s) are one city: %s', async (one, other, code, isOneCity) => {
+  const stops = FEED['stops.txt'].replace('武汉', one).replace(code === 'B' ? '汉口' : '花山', other);
+  const { lines } = await planOf({ ...FEED, 'stops.txt': stops });
+  const cityOf = (wanted: string) => lines[0]!.stations.find((each) => each.code === wanted)?.city;
+  expect(cityOf('A') === cityOf(code)).toBe(isOneCity);
+});
+
+it.each([
   ['feed_lang', { 'feed_info.txt': 'feed_lang\nja\n' }],
   [
     'agency_lang',

@@ -36,6 +36,17 @@ const IS_GENERIC = new RegExp(`^(?:${GENERIC})$`, 'iu');
 /** The first word of a name, with any generic words before it, as in `Bad Ems` and `Mt Vernon`. */
 const FIRST_WORD = new RegExp(String.raw`^(?:(?:${GENERIC})[\s.-]+)*[^\s,(/-]+`, 'iu');
 
+/** Words that follow the name of a town in the names of its stations. */
+const STATION_WORDS =
+  `hbf hb hauptbahnhof bahnhof bf hl hlavn[aáí] gł g[lł][oó]wn[aey] glavni centr[aá]+le?(?:en)? centr(?:e|um|o) cent(?:er|ar) c cs
+  station stazione estaci[oó]n gare porta puerta st[aá]nica zast[aá]vka n[aá]draží m[eě]sto miasto stadt ville city town union
+  north south east west nord s[uü]d est ouest ost oost zuid noord norte sur sever juh jih východ západ
+  (?:wschod|zachod)ni[ae]? (?:północ|połud)n\\p{L}+ upper lower airport flughafen a[eé]roporto? aeropuerto parkway junction bridge terminal
+  главн(?:ый|ая) пасс(?:ажирск(?:ий|ая))? вокзал центр מרכז צפון דרום מזרח מערב`
+    .split(/\s+/)
+    .join('|');
+const FROM_STATION_WORD = new RegExp(String.raw`[\s,/-]+\(?(?:${STATION_WORDS})(?![\p{L}\p{N}]).*`, 'iu');
+
 /** The codes of the first and the last station of a trip. */
 export type Termini = readonly [string, string];
 
@@ -69,7 +80,7 @@ export async function readCities(
   const listed = isGiven(feed, FILE) ? await listedCities(feed, findings, stops) : [];
   const taken = new Set(listed.flatMap((city) => city.stations.map(({ code }) => code)));
   const located = stations.filter(({ code, coordinates }) => coordinates && !taken.has(code));
-  const cities = [...listed, ...joinTermini(namesakes(located), termini)];
+  const cities = [...listed, ...joinTermini(namesakes(located, termini), termini)];
   const spell = await speller(
     [...stations.map(({ name }) => name), ...listed.flatMap(({ names }) => names)],
     stations[0]?.language,
@@ -165,10 +176,33 @@ function cityTranslations({ name, translations }: FeedStation, of: string): Tran
   );
 }
 
-/** Groups the nearby stations whose names begin with the same town. The station with the shortest name is the main one. */
-function namesakes(stations: readonly FeedStation[]): City[] {
+/**
+ * Returns a function that gives the town which a station's name proves: the part before a word such as Hbf or North, or else the whole
+ * name. A common first word proves nothing, because Tatranská Lomnica and Tatranská Polianka are two villages. It is a town only if
+ * different trains end at two of its stations, as at Manchester Piccadilly and Manchester Victoria.
+ */
+function provenTowns(
+  stations: readonly FeedStation[],
+  termini: readonly Termini[],
+): (station: FeedStation) => string {
+  const ends = groupBy(termini, (codes) => codes);
+  const endsByWord = groupBy(stations, ({ code, name }) => (ends.has(code) ? [foldName(townOf(name))] : []));
+  return (station) => {
+    const { code, name } = station;
+    const word = townOf(name);
+    const isApart = (other: FeedStation): boolean =>
+      distanceKm(station, other) <= NEARBY_KM &&
+      ends.get(code)?.every((codes) => !codes.includes(other.code)) === true;
+    if (HAN.test(name) || endsByWord.get(foldName(word))?.some(isApart)) return word;
+    return word + name.slice(word.length).replace(FROM_STATION_WORD, '');
+  };
+}
+
+/** Groups the nearby stations whose names begin with the same town. The station with the shortest town and name is the main one. */
+function namesakes(stations: readonly FeedStation[], termini: readonly Termini[]): City[] {
+  const provenTown = provenTowns(stations, termini);
   const named = stations
-    .map((station) => ({ station, town: foldName(townOf(station.name)) }))
+    .map((station) => ({ station, town: foldName(provenTown(station)) }))
     .sort(
       (a, b) =>
         a.town.length - b.town.length ||

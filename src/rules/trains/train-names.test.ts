@@ -46,3 +46,14 @@ it('an exact id wins, and then an exact number or name', () => {
   expect(called('Ic1')).toEqual(['ic1', 'IC1/IC2']);
   expect(called('ic3')).toEqual(['IC 3']);
 });
+
+it.each([
+  ['EC 172', ['EC 172 Hungaria', 'EC 1721 Other'], ['EC 172 Hungaria']],
+  ['ec172', ['EC 172 Hungaria', 'EC 172'], ['EC 172']],
+  ['EC 172', ['EC 172 Hungaria', 'EC 172 Vindobona'], ['EC 172 Hungaria', 'EC 172 Vindobona']],
+  ['EC 17', ['EC 172 Hungaria'], []],
+  ['S 1', ['S 1 4711'], []],
+])('finds a train by the number %s before its name, among %j', (typed, trains, found) => {
+  const all = trains.map((train) => ({ run: { train } }));
+  expect(matchingTrains(all, typed).map(({ run }) => run.train)).toEqual(found);
+});

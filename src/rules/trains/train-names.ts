@@ -29,14 +29,22 @@ const namesOf = ({ run: { train }, trainName }: NamedTrain): string[] => [
   ...(trainName ? [trainName, trainLabelOf({ run: { train }, trainName })] : []),
 ];
 
+/** Matches the number with which a name such as `EC 172 Hungaria` begins. A single letter after it is part of the number. */
+const LEADING_NUMBER = /^\D*\d+\p{L}?(?=\s+\P{N}{2})/u;
+
+const hasName = (train: NamedTrain, typed: string): boolean =>
+  fold(typed) !== '' && namesOf(train).some((name) => fold(name) === fold(typed));
+
 /**
- * Returns true if the text is the train's id, one of its numbers, its display name or its label. Case, accents, spaces and hyphens
- * are ignored, so that `ice1003` matches ICE 1003.
+ * Returns true if the text is the train's id, one of its numbers, its display name or its label, or the number with which one of
+ * them begins. Case, accents, spaces and hyphens are ignored, so that `ice1003` matches ICE 1003 and `ec172` matches EC 172 Hungaria.
  */
-export function isCalled(train: NamedTrain, typed: string): boolean {
-  const wanted = fold(typed);
-  return wanted !== '' && namesOf(train).some((name) => fold(name) === wanted);
-}
+export const isCalled = (train: NamedTrain, typed: string): boolean =>
+  hasName(train, typed) ||
+  namesOf(train).some((name) => {
+    const number = LEADING_NUMBER.exec(name)?.[0];
+    return number !== undefined && fold(number) === fold(typed);
+  });
 
 /**
  * Like `isCalled`, but also accepts a name with any time, because messages call a train with a shared name `Coast 08:00`. That is
@@ -53,7 +61,7 @@ export function beginsTrainName(train: NamedTrain, typed: string): boolean {
   );
 }
 
-/** Returns the best matches: the trains with exactly this id, or else with exactly this number or name, or else all that `isCalled` accepts. */
+/** Returns the best matches: the trains with exactly this id, or else with exactly this number or name, or else with it in another spelling, or else all that `isCalled` accepts. */
 export function matchingTrains<Train extends NamedTrain>(
   all: readonly Train[],
   typed: string,
@@ -61,7 +69,9 @@ export function matchingTrains<Train extends NamedTrain>(
   const byId = all.filter(({ run }) => run.train === typed);
   if (byId.length > 0) return byId;
   const byName = all.filter((train) => namesOf(train).includes(typed));
-  return byName.length > 0 ? byName : all.filter((train) => isCalled(train, typed));
+  if (byName.length > 0) return byName;
+  const bySpelling = all.filter((train) => hasName(train, typed));
+  return bySpelling.length > 0 ? bySpelling : all.filter((train) => isCalled(train, typed));
 }
 
 /** Returns the name that passengers see. Several trains of a date may share it. */

@@ -2,13 +2,18 @@
 
 import { formatFinding } from '../../../railway/timetable/finding.js';
 import { groupBy } from '../../../railway/timetable/group-by.js';
+import { exampleLayout } from '../../../railway/timetable/layout/layout-file.js';
 import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
 import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import type { Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 
 const FINDINGS_SHOWN = 10;
 const CITIES_SHOWN = 20;
+
+const layoutAdvice = (): string =>
+  `define the seats of these trains with --layout FILE. To begin with a file that fits every train, run cp ${shellWord(exampleLayout('one-class.yaml'))} seats.yaml, enter your coaches there, and pass --layout seats.yaml`;
 
 export function renderOutline(plan: TimetablePlan): string {
   const first = plan.dates[0];
@@ -31,6 +36,9 @@ export function renderOutline(plan: TimetablePlan): string {
   return [
     `${plural(plan.runCount, 'run')} on ${plural(plan.lines.length, 'line')}, ${span}${origin}, times in ${plan.timezone}\n`,
     ...refusals,
+    plan.runCount > 0 && plan.refused.some(({ reason }) => reason === 'NO_LAYOUT')
+      ? `  ${layoutAdvice()}\n`
+      : '',
     ...findings,
     more > 0
       ? `  and ${more} more findings (in all: ${[...plan.findingCounts].map(([code, count]) => `${count} ${code}`).join(', ')}): -o json lists them\n`
@@ -45,9 +53,7 @@ export function renderOutline(plan: TimetablePlan): string {
 export function nothingToPublish(plan: TimetablePlan): Pick<Result, 'aside' | 'next'> {
   const [most] = plan.refused;
   const next =
-    most?.reason === 'NO_LAYOUT'
-      ? 'define the seats of these trains with --layout FILE; examples/layouts/one-class.yaml fits every train, and china-high-speed.yaml beside it documents the format'
-      : 'correct the problems listed above, and import again';
+    most?.reason === 'NO_LAYOUT' ? layoutAdvice() : 'correct the problems listed above, and import again';
   const aside = `error: nothing to publish: ${plural(plan.refusedCount, 'run')} left out${most === undefined ? '' : `, ${most.count} for ${most.reason}`}\n`;
   return { aside, next };
 }

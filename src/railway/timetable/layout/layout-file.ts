@@ -30,12 +30,12 @@ export const parseLayouts = (text: string, path: string): SeatLayouts =>
 
 /** Returns the layouts that apply without --layout, which are those of China's high-speed trains. */
 export function defaultLayouts(): SeatLayouts {
-  return readLayouts(defaultLayoutPath());
+  return readLayouts(exampleLayout('china-high-speed.yaml'));
 }
 
-/** Finds the default layout file by walking up to package.json, because the source and the compiled file are at different depths. */
-function defaultLayoutPath(): string {
+/** Returns the path of a layout file of the package. It finds the package by walking up to package.json, because the source and the compiled file are at different depths. */
+export function exampleLayout(name: string): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, 'package.json')) && dirname(folder) !== folder) folder = dirname(folder);
-  return join(folder, 'examples', 'layouts', 'china-high-speed.yaml');
+  return join(folder, 'examples', 'layouts', name);
 }
