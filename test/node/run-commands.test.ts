@@ -181,7 +181,7 @@ describe('a change that was entered late', () => {
     const reference = await arrivedOrder();
     const state = async () =>
       (await cluster.finish(shop.railkv.tickets.order(reference, { read: 'linearizable' }))).state;
-    for (const change of changes) expect((await railkv(`${change} ${G3}`)).code).toBe(EXIT.ok);
+    for (const change of changes) expect((await railkv(`${change} --since now ${G3}`)).code).toBe(EXIT.ok);
     expect(await state()).toBe('sold');
     expect((await railkv(`${correction} ${G3} --since 3h`)).out).toMatch(
       /backdated G3.*1 order was withdrawn/s,
@@ -339,7 +339,7 @@ describe('a cancellation that is entered after the arrival', () => {
     await railkv(BUY);
     for (const { clock } of [shop, ...cluster.nodes]) clock.offsetMs = 2 * DAY_MS;
     await cluster.run(10_000);
-    const late = await railkv(`${CANCEL} --dry-run`);
+    const late = await railkv(`${CANCEL} --since now --dry-run`);
     expect(late.out).toContain('no passenger is affected');
     expect(late.err).toContain('give --since');
     expect((await railkv(`${CANCEL} --since 48h --dry-run`)).out).toContain('1 order will be withdrawn');
