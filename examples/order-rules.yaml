@@ -36,4 +36,4 @@ longestJourney: 36h # from the first departure to the last arrival of an itinera
 # Other transfer times for a station, or between two stations. There are none by default.
 # transfers: [{ from: NKH, time: 15m }, { from: VNP, to: BXP, time: 1h }, { from: TIP, time: off }]
 
-timezone: Asia/Shanghai # the daily limits reset at midnight in this time zone
+# timezone: Asia/Shanghai # the daily limits reset at midnight in this time zone, by default in that of the train

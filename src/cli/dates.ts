@@ -5,9 +5,6 @@ import { parseDuration } from '../text/quantities.js';
 import { dateIn, timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 
-/** The time zone of the sample timetable. It defines "today" unless --timezone or RAILKV_TIMEZONE is set. */
-export const DEFAULT_TIMEZONE = 'Asia/Shanghai';
-
 /** The two meanings of --date, as the help of every command defines them. */
 export const SERVICE_DATE_HELP =
   'service date: the day under which the timetable lists the train; a night train may leave a day later or earlier';

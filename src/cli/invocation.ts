@@ -12,8 +12,7 @@ import { escapeForTerminal } from '../text/escape.js';
 import { dateIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 import { addressMapOf } from './address-map.js';
-import { DEFAULT_TIMEZONE } from './dates.js';
-import { defaultZoneWarnings, FixedZoneOption } from './default-zone.js';
+import { RailwayZoneOption, shownZone } from './default-zone.js';
 import { withAdviceIfEmpty } from './empty-store.js';
 import type { CliHost } from './host.js';
 import { type CliCommand, type CommonFlags, timeoutMs } from './options.js';
@@ -47,6 +46,7 @@ export interface Invocation {
   /** Colours for standard error. */
   readonly asideColours: Colours;
   readonly json: boolean;
+  /** The zone that the user has named, or UTC. With `railwayZoneOption`, it becomes that of the trains once `client` has returned. */
   readonly timezone: string;
   /** Whether --timezone or RAILKV_TIMEZONE is set. If not, relative dates use the time zone of the trains. */
   readonly isZoneNamed: boolean;
@@ -107,24 +107,25 @@ export async function invoke(
         'encode it in UTF-8: invalid bytes all become one replacement character, so different names would be confused',
       );
     const named = options.timezone ?? terminal.env['RAILKV_TIMEZONE'];
-    const timezone = checkTimezone(named ?? DEFAULT_TIMEZONE);
+    let timezone = checkTimezone(named ?? 'UTC');
     const timeout = timeoutMs(options.timeout);
     const caller = callerOf(command, host);
-    const warnsOfZone =
-      named === undefined && !json && command.options.some((each) => each instanceof FixedZoneOption);
-    let warned: Promise<void> | undefined;
-    const warnOfZone = async (client: RailkvClient): Promise<void> => {
-      for (const text of await defaultZoneWarnings(client, terminal.now())) note(`warning: ${text}\n`);
-    };
+    const readsZone =
+      named === undefined && command.options.some((each) => each instanceof RailwayZoneOption);
+    let zoneRead: Promise<string | undefined> | undefined;
     const result = await work({
       host,
       terminal,
       colours: coloursFor(terminal.outIsTty, terminal.env),
       asideColours,
       json,
-      timezone,
+      get timezone() {
+        return timezone;
+      },
       isZoneNamed: named !== undefined,
-      today: dateIn(timezone, terminal.now()),
+      get today() {
+        return dateIn(timezone, terminal.now());
+      },
       caller,
       call: timeout === undefined ? {} : { timeoutMs: timeout },
       async client() {
@@ -133,8 +134,8 @@ export async function invoke(
           throw error;
         });
         const client = await connected;
-        if (warnsOfZone) warned ??= warnOfZone(client);
-        await warned;
+        if (readsZone) zoneRead ??= shownZone(client);
+        timezone = (await zoneRead) ?? timezone;
         return client;
       },
       usesTls() {

@@ -9,7 +9,7 @@ import {
 import type { ReadLevel } from '../client/index.js';
 import { UsageError } from '../text/usage-error.js';
 import { parseDurationFlag } from './dates.js';
-import { FixedZoneOption } from './default-zone.js';
+import { RailwayZoneOption } from './default-zone.js';
 
 const COMMON = 'Common options:';
 
@@ -104,8 +104,8 @@ export function aliasOption<C extends CommandUnknownOpts>(command: C, alias: str
   return command;
 }
 
-export const fixedZoneOption = optionGroup((command: Command) =>
-  command.addOption(new FixedZoneOption().helpGroup(COMMON)),
+export const railwayZoneOption = optionGroup((command: Command) =>
+  command.addOption(new RailwayZoneOption().helpGroup(COMMON)),
 );
 
 export const timezoneOption = optionGroup((command: Command) =>

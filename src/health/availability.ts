@@ -11,14 +11,16 @@ import {
 import { plural } from '../text/format.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf } from './cluster-view.js';
 import { lacksSpace } from './disk-space.js';
-import { Network } from './network.js';
+import { leaderNodeOf, Network } from './network.js';
+import type { Blocker } from './on-sale.js';
 import { stoppedGroups } from './possible-losses.js';
 import type { Problem } from './problem.js';
 import { needsServices, type SalesView } from './sales.js';
 import type { ServiceView } from './services.js';
 
 export interface Availability {
-  readonly canBuy: 'yes' | 'partly' | 'no';
+  /** `unknown` means that nothing is known to stop all sales, but no ticket on sale was seen either. */
+  readonly canBuy: 'yes' | 'partly' | 'no' | 'unknown';
   /** The nodes and the addresses of service processes whose failure alone would stop sales that work now. */
   readonly singlePointsOfFailure: readonly string[];
   /** Both facts in one sentence. */
@@ -30,9 +32,15 @@ const STOPPING: Readonly<Record<string, string>> = {
   'no-order-service': 'no order service is connected',
   'no-payment-service': 'no payment service is connected',
   'restore-stops-sales': 'no operator has resumed the sale since the restore',
-  'timetable-ended': 'every published train has departed',
-  'no-fares': 'no train on sale has a fare',
-  'nothing-on-sale': 'nothing is on sale',
+};
+
+const NOTHING_ON_SALE = 'nothing is on sale';
+const BLOCKING: Readonly<Record<Blocker, string>> = {
+  'no-runs': NOTHING_ON_SALE,
+  departed: 'every published train has departed',
+  closed: NOTHING_ON_SALE,
+  'sold-out': NOTHING_ON_SALE,
+  'no-fare': 'no train on sale has a fare',
 };
 
 const RECOVERED = 'no operator has resumed the sale since the recovery';
@@ -68,16 +76,17 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>
     problems.map(({ kind }) => texts[kind]).find((text) => text !== undefined);
 
+  const { finding } = view;
   const stopped =
     groups.length > 0 && working.length === 0
       ? `no group can acknowledge a sale${cause}`
       : (textFor(STOPPING) ??
+        (finding && finding.sample === undefined ? BLOCKING[finding.blocker] : undefined) ??
         (recovered.length > 0 && !open.some(hasLines) ? RECOVERED : undefined) ??
         (pools.some((pool) => pool.length === 0) ? noServiceCause(view) : undefined));
   if (stopped !== undefined) {
     // A cluster without services may hold only keys, so it need not have passengers.
-    const isIdleStore =
-      stopped === STOPPING['nothing-on-sale'] && view.services.length === 0 && !needsServices(view);
+    const isIdleStore = stopped === NOTHING_ON_SALE && view.services.length === 0 && !needsServices(view);
     const summary = isIdleStore
       ? `the store is running, and ${stopped}`
       : `passengers cannot buy, because ${stopped}`;
@@ -107,13 +116,21 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   const limit = problems.some(({ kind, subject }) => kind === 'clock' && subject === 'cluster')
     ? " only if the nodes' clocks are right"
     : textFor(LIMITING);
+  const singlePointsOfFailure = [...nodes, ...processes];
+  if (!view.isOnSale) {
+    const seen = finding
+      ? `in a sample of ${finding.sample}, ${BLOCKING[finding.blocker]}`
+      : 'no train on sale could be read';
+    const summary = `passengers may be unable to buy, because ${[...obstacles, seen].join(', and ')}`;
+    return { canBuy: 'unknown', singlePointsOfFailure, summary };
+  }
   const state =
     obstacles.length > 0
       ? `passengers can buy only in part, because ${obstacles.join(', and ')}`
       : `passengers can buy${limit ?? ''}`;
   return {
     canBuy: obstacles.length > 0 ? 'partly' : 'yes',
-    singlePointsOfFailure: [...nodes, ...processes],
+    singlePointsOfFailure,
     summary: `${state}; ${margin}`,
   };
 }
@@ -158,22 +175,6 @@ function servicePools(view: SalesView, network: Network): string[][] {
       .filter((service) => works(service, name) && reachesNode(service))
       .map(({ address }) => address),
   );
-}
-
-/**
- * Returns the node that leads a group. If the leader did not respond to the caller, a follower that still receives its heartbeats
- * names it.
- */
-export function leaderNodeOf({ leader, replicas }: GroupView, network: Network): string | undefined {
-  if (leader !== undefined) return leader.nodeId;
-  return replicas
-    .flatMap(({ nodeId: follower, status }) =>
-      status.replicas
-        .filter(({ replicaId }) => replicaId === status.leaderReplicaId)
-        .map(({ nodeId }) => nodeId)
-        .filter((nodeId) => network.receivers(nodeId).includes(follower)),
-    )
-    .find((nodeId) => !replicas.some((replica) => replica.nodeId === nodeId));
 }
 
 export function clusterFacts(view: ClusterView, network: Network): ClusterFacts {

@@ -1,11 +1,11 @@
 /** Reports the groups that do not sell, and the corrupt replicas. */
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { plural } from '../text/format.js';
-import { leaderNodeOf, sellingGroups } from './availability.js';
+import { sellingGroups } from './availability.js';
 import type { ClusterView, GroupView } from './cluster-view.js';
 import { lacksSpace } from './disk-space.js';
 import { stepForDiverged } from './diverged.js';
-import { Network } from './network.js';
+import { leaderNodeOf, Network } from './network.js';
 import type { Problem } from './problem.js';
 import type { Remedies } from './remedies.js';
 import { advice } from './step.js';

@@ -1,5 +1,5 @@
 /** Finds network faults between nodes, from each node's report of the peers whose heartbeats it receives. */
-import type { ClusterView, NodeView } from './cluster-view.js';
+import type { ClusterView, GroupView, NodeView } from './cluster-view.js';
 import type { Problem } from './problem.js';
 import { advice, type Step } from './step.js';
 
@@ -138,4 +138,20 @@ function describeLoss(network: Network, nodeId: string, peers: readonly string[]
     ...(senders.length > 0 ? [`nothing from ${senders.join(', ')} arrives at ${nodeId}`] : []),
     ...(receivers.length > 0 ? [`nothing from ${nodeId} arrives at ${receivers.join(', ')}`] : []),
   ].join(', and ');
+}
+
+/**
+ * Returns the node that leads a group. If the leader did not respond to the caller, a follower that still receives its heartbeats
+ * names it.
+ */
+export function leaderNodeOf({ leader, replicas }: GroupView, network: Network): string | undefined {
+  if (leader !== undefined) return leader.nodeId;
+  return replicas
+    .flatMap(({ nodeId: follower, status }) =>
+      status.replicas
+        .filter(({ replicaId }) => replicaId === status.leaderReplicaId)
+        .map(({ nodeId }) => nodeId)
+        .filter((nodeId) => network.receivers(nodeId).includes(follower)),
+    )
+    .find((nodeId) => !replicas.some((replica) => replica.nodeId === nodeId));
 }

@@ -1,9 +1,8 @@
 /** Reports the nodes that are refused, or stay apart from their peers, because a data directory was reverted to an old disk image. */
 import { shellWord } from '../text/shell-word.js';
-import { leaderNodeOf } from './availability.js';
 import type { ClusterView } from './cluster-view.js';
 import { refusedNodes } from './lost-nodes.js';
-import { Network } from './network.js';
+import { leaderNodeOf, Network } from './network.js';
 import type { Problem } from './problem.js';
 import type { Remedies } from './remedies.js';
 import { advice } from './step.js';

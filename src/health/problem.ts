@@ -63,7 +63,6 @@ export const PROBLEM_KINDS = [
   'nothing-on-sale',
   'window-short',
   'room-misses-opening',
-  'room-misses-runs',
   'room-after-departure',
   'ambiguous-trains',
   'runs-unamended',

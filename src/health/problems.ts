@@ -50,7 +50,6 @@ const NOTES: readonly string[] = [
   'nothing-on-sale',
   'window-short',
   'room-misses-opening',
-  'room-misses-runs',
   'room-after-departure',
   'run-suspended',
   'fares-missing',

@@ -76,7 +76,7 @@ export async function roomProblems(
   readsMax = READS_MAX,
 ): Promise<Problem[]> {
   const openings: Opening[] = [];
-  await inParallel(sample(runs.covered, readsMax), READS_IN_FLIGHT, async ({ run }) => {
+  await inParallel(sample(runs, readsMax), READS_IN_FLIGHT, async ({ run }) => {
     openings.push(...openingsOf(await tickets.run(run, comparison.call)));
   });
   const future = openings
@@ -124,7 +124,7 @@ function problemsOf(
         opensMs,
         first,
         'the room delays that sale',
-        'if that is not intended, end the room and create it with the time of the sale',
+        `if that is not intended, create the room with the time of the sale: railkv room create ${id} --replace`,
       ),
     );
   return problems;

@@ -18,21 +18,16 @@ export interface Comparison {
   readonly call: CallOptions;
 }
 
-/** The runs that are not cancelled and have not arrived, by departure. */
-export interface RoomRuns {
-  readonly covered: readonly RunSummary[];
-  /** The runs that leave on the room's date, but have another service date, and that no room has added. */
-  readonly missed: readonly RunSummary[];
-}
+export type RoomRuns = readonly RunSummary[];
 
 export const linesOf = (room: RoomSettings, lines: readonly Line[]): Line[] =>
   lines.filter(({ line }) => line === (room.line ?? line));
 
-export const leavesOn = (date: string, { run, fromTimezone, departureMs }: RunSummary): boolean =>
-  date === (fromTimezone === undefined ? run.date : dateIn(fromTimezone, departureMs));
+export const departureDay = ({ run, fromTimezone, departureMs }: RunSummary): string =>
+  fromTimezone === undefined ? run.date : dateIn(fromTimezone, departureMs);
 
 /**
- * Lists the runs near the room's date, and its added runs.
+ * Lists the runs that a room covers, by departure, except those that are cancelled or have arrived.
  * @param rooms All rooms, because another room may have added a run of this one.
  * @throws RailkvError if a read fails.
  */
@@ -62,16 +57,7 @@ export async function readRoomRuns(
   );
   const rivals = [room, ...rooms.filter(({ id, endsMs }) => id !== room.id && nowMs < endsMs)];
   // The time 0 lets a room that has ended cover its runs.
-  const isCovered = ({ run }: RunSummary): boolean => roomOfRun(rivals, run, 0) === room;
-  return {
-    covered: runs.filter(isCovered),
-    missed: runs.filter(
-      (each) =>
-        !isCovered(each) &&
-        leavesOn(room.date, each) &&
-        !rivals.some((rival) => hasAddedRun(rival, each.run)),
-    ),
-  };
+  return runs.filter((each) => roomOfRun(rivals, each.run, 0, () => departureDay(each)) === room);
 }
 
 export const moment = (timezone: string, ms: number): string =>
@@ -91,29 +77,20 @@ export function runNames(runs: readonly RunSummary[]): string {
 export function runProblems(room: RoomSettings, runs: RoomRuns, comparison: Comparison): Problem[] {
   if (comparison.nowMs >= room.endsMs) return [];
   const problem = lateOpening(room, runs, comparison) ?? lateEnd(room, runs, comparison);
-  const problems = problem === undefined ? [] : [problem];
-  if (runs.missed.length > 0)
-    problems.push({
-      kind: 'room-misses-runs',
-      subject: 'timetable',
-      message: `waiting room ${room.id} misses ${plural(runs.missed.length, 'run')} leaving on ${room.date} with another service date: ${runNames(runs.missed)}`,
-      next: `to sell them through its queue: railkv room cover ${room.id}`,
-    });
-  return problems;
+  return problem === undefined ? [] : [problem];
 }
 
-const leavingBy = (ms: number, { covered }: RoomRuns, nowMs: number): RunSummary[] =>
-  covered.filter(({ departureMs }) => nowMs < departureMs && departureMs <= ms);
+const leavingBy = (ms: number, runs: RoomRuns, nowMs: number): RunSummary[] =>
+  runs.filter(({ departureMs }) => nowMs < departureMs && departureMs <= ms);
 
 /** While a room has no runs, its opening is compared with its date, because a room should be created before they are published. */
 export function lateOpening(
   { id, date, opensMs }: RoomSettings,
   runs: RoomRuns,
-  { nowMs, timezone = runs.covered[0]?.fromTimezone ?? 'UTC' }: Comparison,
+  { nowMs, timezone = runs[0]?.fromTimezone ?? 'UTC' }: Comparison,
 ): Problem | undefined {
   const left = leavingBy(opensMs, runs, nowMs);
-  const isLate =
-    runs.covered.length === 0 ? nowMs < opensMs && dateIn(timezone, opensMs) > date : left.length > 0;
+  const isLate = runs.length === 0 ? nowMs < opensMs && dateIn(timezone, opensMs) > date : left.length > 0;
   if (!isLate) return undefined;
   const effect =
     left.length === 0
@@ -123,7 +100,7 @@ export function lateOpening(
     kind: 'room-after-departure',
     subject: 'timetable',
     message: `waiting room ${id} opens at ${moment(timezone, opensMs)}, ${effect}`,
-    next: `if that is not intended: railkv room end ${id} --yes, and create the room with an earlier opening`,
+    next: `if that is not intended: create the room with an earlier opening: railkv room create ${id} --replace`,
   };
 }
 

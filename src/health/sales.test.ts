@@ -335,3 +335,71 @@ describe('the watch of railkv start', () => {
     expect(await watched([[NO_BANK], [NO_BANK], [], []], shown)).toEqual(['ended provider-unreachable']);
   });
 });
+
+describe('the first line of status', () => {
+  const { lines, runs } = sampleTimetable();
+  const availability = async (apis: FakeApis) => (await askStatus(fakeClient(apis), {})).availability;
+  const withRuns = (count: number): Partial<TicketsApi> => ({
+    async *runs(line) {
+      for await (const run of runs(line)) yield* Array(count).fill(run);
+    },
+  });
+
+  it.each([
+    [200, 'no', 'passengers cannot buy, because no train on sale has a fare'],
+    [
+      201,
+      'unknown',
+      'passengers may be unable to buy, because in a sample of 200 runs on 1 of 1 line, no train on sale has a fare',
+    ],
+  ])('reports %i runs without a fare as %s', async (count, canBuy, summary) => {
+    expect(await availability(apisOf({ fare: null, tickets: withRuns(count) }))).toMatchObject({
+      canBuy,
+      summary,
+    });
+  });
+
+  it.each([
+    [100, 'no'],
+    [101, 'unknown'],
+  ])('reports %i lines whose trains have departed as %s', async (count, canBuy) => {
+    const tickets: Partial<TicketsApi> = {
+      lines: async () => Array(count).fill((await lines())[0]),
+      async *runs(line) {
+        for await (const run of runs(line)) yield { ...run, arrivalMs: 0 };
+      },
+    };
+    const { availability: found, problems } = await askStatus(fakeClient(apisOf({ tickets })), {});
+    expect([found.canBuy, problems.map(({ kind }) => kind)]).toEqual([canBuy, ['timetable-ended']]);
+  });
+
+  it('finds the one line that sells behind a line with hundreds of runs that do not', async () => {
+    const [line] = await lines();
+    const tickets = {
+      ...withRuns(300),
+      lines: async () => [
+        { ...line!, fares: 'recorded' as const },
+        { ...line!, fares: undefined as never },
+      ],
+    };
+    expect((await availability(apisOf({ sales: 'open', fare: null, tickets }))).canBuy).toBe('yes');
+  });
+
+  it('does not say that passengers can buy if the search fails', async () => {
+    expect((await availability(apisOf({ tickets: { run: busy } }))).canBuy).toBe('unknown');
+  });
+
+  it('keeps a known outage if a later check fails', async () => {
+    const apis = apisOf({
+      fare: null,
+      tickets: { runs: (line, options) => (options?.suspended ? busy() : runs(line)) },
+    });
+    const nodeStatus = async (node: string) => ({
+      ...(await apis.cluster!.nodeStatus!(node)),
+      clusterLevel: 29,
+    });
+    const status = await askStatus(fakeClient({ ...apis, cluster: { ...apis.cluster, nodeStatus } }), {});
+    expect(status.availability.canBuy).toBe('no');
+    expect(status.problems.map(({ kind }) => kind)).toEqual(['no-fares', 'search-failed']);
+  });
+});

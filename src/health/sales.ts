@@ -10,7 +10,8 @@ import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view
 import { serviceCredentialProblems } from './credentials.js';
 import { findJobs, type JobView, jobProblems, missingProcesses, unstartedBackup } from './jobs.js';
 import { isLevelHeld } from './level-hold.js';
-import { type Blocker, findBlocker } from './on-sale.js';
+import { leaderNodeOf, Network } from './network.js';
+import { type Blocker, type Finding, findBlocker } from './on-sale.js';
 import { unlessFailed } from './optional-check.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
 import type { Problem } from './problem.js';
@@ -30,8 +31,12 @@ import { findSuspended, suspensionProblems } from './suspended-runs.js';
 export interface SalesView extends OutboxView {
   /** Undefined if the lines could not be read. */
   readonly lines: readonly Line[] | undefined;
-  /** Why no run can be bought, or the error that ended the search. Undefined if a run can be bought. */
-  readonly blocker: Blocker | RailkvError | undefined;
+  /** Whether the search has seen a ticket that can be bought. */
+  readonly isOnSale: boolean;
+  /** Why the search has seen none. Absent if it has, or if it did not finish. */
+  readonly finding?: Finding | undefined;
+  /** The error that ended the search, or one of the checks that follow it. */
+  readonly failure?: RailkvError;
   /** Present if runs are on sale, but only for the next few days. */
   readonly emptyDates?: EmptyDates | undefined;
   /** The trains that imports have not published, because they may already be on sale. */
@@ -64,23 +69,29 @@ export async function viewSales(
     isLevelHeld(client, call),
   ]);
   const services = [...listed, ...disconnected].map((each) => classifyLostNodes(each, view));
-  let known: Omit<SalesView, 'lines' | 'blocker'> = { ...view, services, givenUp, jobs, levelHeld };
+  let known: Omit<SalesView, 'lines'> = { ...view, isOnSale: false, services, givenUp, jobs, levelHeld };
   let lines: readonly Line[] | undefined;
   try {
     lines = await client.tickets.lines(call);
-    // A group without a leader is reported anyway, and reading from it would only wait for the timeout.
-    if (view.groups.some(({ leader }) => leader === undefined))
-      return { ...known, lines, blocker: undefined };
+    const network = new Network(view);
+    const leaderless = view.groups
+      .filter((each) => leaderNodeOf(each, network) === undefined)
+      .map(({ group }) => group);
     const nowMs = clusterTimeMs(view);
-    const blocker = await findBlocker(client, {
+    const finding = await findBlocker(client, {
       lines,
+      isReadable: ({ group }) => !leaderless.includes(group),
       needsFare: (line) => isServed(services, 'orders') && (view.cluster.sales === 'paid' || hasFares(line)),
       nowMs,
       timeoutMs,
     });
+    known = { ...known, isOnSale: finding === undefined, finding };
+    // A group without a leader is reported anyway, and the other checks would only wait for its timeout.
+    if (view.groups.some(({ leader }) => leader === undefined))
+      return { ...known, lines, finding: leaderless.length > 0 ? undefined : finding };
     const timetable = { lines, nowMs, call };
     const emptyDates =
-      blocker === undefined
+      finding === undefined
         ? await unlessFailed(() => findEmptyDates(client, timetable.lines, nowMs, call))
         : undefined;
     const ambiguous = await findAmbiguous(client, nowMs, call);
@@ -92,10 +103,10 @@ export async function viewSales(
     // A failure of this listing is reported, because it may hide passengers who wait for a refund.
     const maySuspend = view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= LEVEL_OF.corrections);
     const suspended = maySuspend ? await findSuspended(client, lines, call) : [];
-    return { ...known, lines, blocker, suspended };
+    return { ...known, lines, suspended };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
-    return { ...known, lines, blocker: error };
+    return { ...known, lines, failure: error };
   }
 }
 
@@ -107,7 +118,6 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
   kind === 'window-short' ||
   kind === 'run-suspended' ||
   kind === 'room-misses-opening' ||
-  kind === 'room-misses-runs' ||
   kind === 'room-after-departure';
 
 export const salesProblems = (view: SalesView): Problem[] => [
@@ -206,15 +216,19 @@ const BLOCKED: Readonly<Record<Blocker, Omit<Problem, 'subject'>>> = {
   },
 };
 
-function timetableProblems({ blocker, emptyDates }: SalesView): Problem[] {
-  if (blocker === undefined) return emptyDates === undefined ? [] : [windowShort(emptyDates)];
-  if (!(blocker instanceof RailkvError)) return [{ subject: 'timetable', ...BLOCKED[blocker] }];
-  return [
-    {
+function timetableProblems({ finding, failure, emptyDates }: SalesView): Problem[] {
+  const problems = emptyDates === undefined ? [] : [windowShort(emptyDates)];
+  if (finding !== undefined) {
+    const { message, ...rest } = BLOCKED[finding.blocker];
+    const among = finding.sample === undefined ? '' : `in a sample of ${finding.sample}, `;
+    problems.push({ ...rest, subject: 'timetable', message: among + message });
+  }
+  if (failure !== undefined)
+    problems.push({
       kind: 'search-failed',
       subject: 'timetable',
-      message: `a search for a train on sale failed, so buyers' searches may fail too: ${blocker.message}`,
+      message: `a search for a train on sale failed, so buyers' searches may fail too: ${failure.message}`,
       next: 'resolve any other problem first; if there is none, look for overload: railkv top',
-    },
-  ];
+    });
+  return problems;
 }

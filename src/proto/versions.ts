@@ -328,6 +328,7 @@ export const LEVEL_OF = {
   ownPayments: 32,
   waitlistPause: 32,
   passengerSecret: 32,
+  replacedRooms: 32,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

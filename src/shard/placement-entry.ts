@@ -49,6 +49,7 @@ const NEEDED_FORMATS: readonly (readonly [format: number, isNeeded: IsNeeded])[]
   ],
   [formatAt(LEVEL_OF.servedUntil), anyStation(({ servedUntil }) => servedUntil)],
   [versions.REDRAWING_PLACEMENT_FORMAT, ({ reportGroups }) => reportGroups?.redraw],
+  [formatAt(LEVEL_OF.replacedRooms), ({ changeRoom }) => changeRoom?.replace],
 ];
 
 /**

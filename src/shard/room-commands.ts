@@ -40,7 +40,13 @@ export function changeRoom(
   const { create, pause, resume, end, extend, postpone, cover } = change;
   const rooms = state.view.rooms.filter(({ endsMs }) => timeMs < endsMs);
   if (create != null)
-    return createRoom(state, rooms, roomSettingsFromWire({ ...create, addedRuns: [] }), timeMs);
+    return createRoom(
+      state,
+      rooms,
+      roomSettingsFromWire({ ...create, addedRuns: [] }),
+      timeMs,
+      change.replace === true,
+    );
   const id = pause ?? resume ?? end ?? (extend ?? postpone ?? cover)?.id;
   if (id == null) return refuse('INVALID_REQUEST', 'the request names no change to a waiting room');
   const found = rooms.find((room) => room.id === id);
@@ -147,9 +153,10 @@ export function checkSalesMode(state: PlacementState, timeMs: number): Placement
 
 function createRoom(
   state: PlacementState,
-  rooms: readonly RoomSettings[],
+  existing: readonly RoomSettings[],
   asked: RoomSettings,
   timeMs: number,
+  replaces: boolean,
 ): PlacementAnswer {
   const problem = problemOf(asked, timeMs);
   if (problem !== undefined) return refuse('INVALID_REQUEST', problem);
@@ -158,6 +165,9 @@ function createRoom(
       'INVALID_REQUEST',
       'a waiting room needs the sales mode paid, because it admits buyers to the order service: run railkv sales paid first',
     );
+  const rooms = existing.filter(
+    (room) => !replaces || room.id !== asked.id || chosen(room) === chosen(asked),
+  );
   const other = rooms.find(({ id }) => id === asked.id) ?? rooms.find((room) => overlap(room, asked));
   if (other !== undefined && chosen(other) === chosen(asked)) return stored(state, rooms, other);
   if (other !== undefined)

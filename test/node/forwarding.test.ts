@@ -143,6 +143,20 @@ describe('the leader', () => {
     ]);
   });
 
+  it('does not run a call that was meant for an earlier process', async () => {
+    await start();
+    const sent = vi.spyOn(follower.running.core.versions, 'send');
+    await cluster.finish(forward(RAILWAY, closeSale()));
+    const [, frame] = sent.mock.calls.find(([, { forwardedCalls }]) => forwardedCalls)!;
+    leader.kill();
+    await cluster.finish(leader.start());
+    await cluster.run(3_000);
+    const executed = vi.spyOn(leader.services.tickets, 'execute');
+    expect(follower.running.core.versions.send(leader.id, frame)).toBe(true);
+    await cluster.run(1_000);
+    expect(executed).not.toHaveBeenCalled();
+  });
+
   it('runs a call once although its frame arrives twice', async () => {
     await start();
     const executed = vi.spyOn(leader.services.tickets, 'execute');

@@ -114,7 +114,12 @@ class Scene {
 
   /** Returns `admitted`, or the reason of the refusal. */
   admit(at: Rooms, name: string, pass: string | undefined): Promise<string> {
-    const admitting = at.admit(buyer(name), name, WANTED, { pass: pass ?? '', knowsRooms: true });
+    const admitting = at.admit(
+      buyer(name),
+      name,
+      { ...WANTED, departureDay: WANTED.run.date },
+      { pass: pass ?? '', knowsRooms: true },
+    );
     return this.finish(admitting).then(
       () => 'admitted',
       ({ reason }: RailkvError) => reason,

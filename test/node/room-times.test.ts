@@ -1,6 +1,7 @@
 /** Tests the commands that change the times and the runs of a waiting room, and their warnings, on whole nodes. */
 
 import { afterEach, expect, it } from 'vitest';
+import type { RunKey } from '../../src/client/index.js';
 import { askStatus } from '../../src/health/status.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
@@ -81,9 +82,9 @@ it('keeps a pass through a postponement, an extension, a restart and a pause bey
   await railkv('room resume spring');
   await cluster.run(3_000);
   expect(await cluster.finish(shop.place('a', { caller, pass }))).toMatchObject({ order: { state: 'held' } });
-  expect(shop.rooms.covers(runOf('G1'))).toBe(true);
+  expect(shop.rooms.covers({ run: runOf('G1'), departureDay: '2026-12-02' })).toBe(true);
   await cluster.run(20_000);
-  expect(shop.rooms.covers(runOf('G1'))).toBe(false);
+  expect(shop.rooms.covers({ run: runOf('G1'), departureDay: '2026-12-02' })).toBe(false);
 });
 
 it('extends a room once, however often a script repeats the command that the refusal of --by advises', async () => {
@@ -143,8 +144,8 @@ it('asks before a room is postponed past a departure, warns a script, and notes 
   const printed = await railkv(`${late} --yes`, 'n');
   expect(printed).toMatch(warning);
   expect(await notes()).toEqual(['room-after-departure']);
-  await railkv(/railkv (room end [^,]*), and create the room/.exec(printed)![1]!);
-  expect(await railkv(`${CREATE} --opens +1h`)).not.toContain('warning');
+  const advised = /railkv (room create spring --replace)/.exec(printed)![1]!;
+  expect(await railkv(`${advised} --date 2026-12-02 --opens +1h --yes`)).not.toContain('warning');
   expect(await notes()).toEqual([]);
 });
 
@@ -184,7 +185,6 @@ it('adds the runs of its day that have another service date when it is created, 
   }
   expect(await notes()).toEqual([]);
   runs.push(await publishRun('W1', '2026-11-30'));
-  expect(await notes()).toEqual(['room-misses-runs']);
   expect(await railkv('room cover spring')).toContain('added 1 run');
   await restart();
   await cluster.run(5_000);
@@ -197,18 +197,57 @@ it('adds the runs of its day that have another service date when it is created, 
     await expect(
       cluster.finish(shop.railkv.tickets.buy({ offer, class: 'second', passengers: ['P1'], noPrice: true })),
     ).rejects.toMatchObject({ metadata: { room: 'spring' } });
-    expect(shop.rooms.covers(run)).toBe(true);
+    expect(shop.rooms.covers({ run, departureDay: run.date })).toBe(true);
   }
 });
 
-it('adds no run below its cluster level, where a room for the service date covers it', async () => {
-  await start(LEVEL_OF.roomRuns - 1);
+const buyAtCounter = (run: RunKey) => {
+  const offer = { run, from: { stop: 0, station: 'VNP' }, to: { stop: 3, station: 'AOH' } };
+  return cluster.finish(
+    shop.railkv.tickets.buy({ offer, class: 'second', passengers: ['P1'], noPrice: true }),
+  );
+};
+
+it('covers a run that leaves on its date without listing it, also at a node that has not loaded the run', async () => {
+  await start();
+  await railkv(`${CREATE} --opens +1h`);
   const run = await publishRun('N1', '2026-12-01');
-  expect(await railkv(`${CREATE} --opens +1h`)).toMatch(/were not added.*\n.*misses 1 run/);
-  const before = await settings();
-  expect(await railkv('room cover spring')).toContain('VERSION_TOO_OLD');
-  expect(await settings()).toEqual(before);
-  await railkv('room create eve --date 2026-12-01 --opens +1h');
+  expect((await settings()).addedRuns).toBeUndefined();
   await cluster.finish(shop.rooms.refresh());
-  expect(shop.rooms.covers(run)).toBe(true);
+  await expect(cluster.finish(shop.place('late', { run, fromStop: 1 }))).rejects.toMatchObject({
+    reason: 'PASS_REQUIRED',
+    metadata: { room: 'spring' },
+  });
+  await cluster.run(60_000); // A checkpoint follows, so the restart loads no run.
+  await restart();
+  await cluster.run(5_000);
+  await expect(buyAtCounter(run)).rejects.toMatchObject({ metadata: { room: 'spring' } });
+});
+
+it('is replaced in one step, and is ended before its opening only with --sell-now', async () => {
+  await start();
+  await railkv(`${CREATE} --opens +2h`);
+  const before = await settings();
+  expect(await railkv(`${CREATE} --opens +1h`)).toContain('--replace');
+  expect(await railkv('room end spring --yes')).toMatch(
+    /would sell its trains now.*\n.*--replace.*--sell-now/,
+  );
+  const replace = `${CREATE} --opens 2026-12-01_23:00 --replace --yes`;
+  await railkv(replace);
+  const after = await settings();
+  expect(after.opensMs).toBe(Date.parse('2026-12-01T23:00+08:00'));
+  expect(after.serial).toBeGreaterThan(before.serial);
+  await railkv(replace);
+  expect(await settings()).toEqual(after);
+  await expect(buyAtCounter(runOf('G1'))).rejects.toMatchObject({ metadata: { room: 'spring' } });
+  await railkv('room end spring --sell-now --yes');
+  expect((await buyAtCounter(runOf('G1'))).state).toBe('sold');
+});
+
+it('is not replaced below its cluster level', async () => {
+  await start(LEVEL_OF.replacedRooms - 1);
+  await railkv(`${CREATE} --opens +2h`);
+  const before = await settings();
+  expect(await railkv(`${CREATE} --opens +1h --replace --yes`)).toContain('VERSION_TOO_OLD');
+  expect(await settings()).toEqual(before);
 });

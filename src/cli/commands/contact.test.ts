@@ -30,7 +30,7 @@ describe('a contact', () => {
     const { apis, set } = contacts(known);
     const ran = await runWith(['contact'], apis);
     expect(ran.stdout).toMatch(
-      /https:\/\/a.example\/ {2}disabled: it returned HTTP 410.* at 2026-12-01 09:00/s,
+      /https:\/\/a.example\/ {2}disabled: it returned HTTP 410.* at 2026-12-01 01:00/s,
     );
     expect(set).toEqual([]);
   });

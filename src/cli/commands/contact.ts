@@ -5,7 +5,7 @@ import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { buyerOf, buyerOption, clusterOptions, fixedZoneOption } from '../options.js';
+import { buyerOf, buyerOption, clusterOptions, railwayZoneOption } from '../options.js';
 import { renderFacts } from '../output/table.js';
 
 export function addContact(parent: Command, cli: Cli): void {
@@ -23,7 +23,7 @@ export function addContact(parent: Command, cli: Cli): void {
     'railkv contact --email alice@example.com --language en',
     'railkv contact --webhook https://example.com/tickets',
   ]);
-  clusterOptions(fixedZoneOption(buyerOption(command))).action((values) => {
+  clusterOptions(railwayZoneOption(buyerOption(command))).action((values) => {
     const { email, webhook, language, remove } = values;
     const changes = [email, webhook, language].some((value) => value !== undefined);
     return cli.run(command, changes || remove ? 'changes' : 'reads', async (invocation) => {

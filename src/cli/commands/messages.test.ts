@@ -12,7 +12,7 @@ const GIVEN_UP: OrderMessage = {
   kind: 'sold',
   state: 'given up',
   failure: 'webhook: it answered 500',
-  atMs: Date.parse('2026-11-30T09:00:00+08:00'),
+  atMs: Date.parse('2026-11-30T01:00:00+00:00'),
 };
 
 describe('messages', () => {
@@ -26,14 +26,14 @@ describe('messages', () => {
     };
     const ran = await runWith(['messages'], { messages });
     expect(ran.stdout).toContain(
-      `2026-11-30 09:00  alice  sold     given up  ${REF}#2  webhook: it answered 500`,
+      `2026-11-30 01:00  alice  sold     given up  ${REF}#2  webhook: it answered 500`,
     );
     expect(ran.stderr).toBe(`1 message given up\n next: railkv messages resend '${REF}#2' --buyer alice\n`);
     await runWith(['messages', REF, '--buyer', 'alice', '--limit', '5'], { messages });
     expect(asked).toEqual([{ limit: 100 }, { limit: 5, buyer: 'alice', reference: REF }]);
     const json = await runWith(['messages', '-o', 'json'], { messages });
     expect(JSON.parse(json.stdout)).toEqual({
-      messages: [expect.objectContaining({ id: `${REF}#2`, at: '2026-11-30T09:00:00+08:00' })],
+      messages: [expect.objectContaining({ id: `${REF}#2`, at: '2026-11-30T01:00:00+00:00' })],
     });
   });
 

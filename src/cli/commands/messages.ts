@@ -8,7 +8,7 @@ import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { buyerOf, buyerOption, clusterOptions, fixedZoneOption, parseCount } from '../options.js';
+import { buyerOf, buyerOption, clusterOptions, parseCount, railwayZoneOption } from '../options.js';
 import type { Json } from '../output/json.js';
 import { DELIVERY_STATES } from '../output/order-history.js';
 import { startProgress } from '../output/progress.js';
@@ -38,7 +38,7 @@ function addList(parent: Command, cli: Cli): void {
     'railkv messages list --limit 5',
     'railkv messages jinghu/G1/2026-12-01/4711',
   ]);
-  clusterOptions(fixedZoneOption(buyerOption(command))).action((reference, values) =>
+  clusterOptions(railwayZoneOption(buyerOption(command))).action((reference, values) =>
     cli.run(command, 'reads', async (invocation) => {
       if (reference !== undefined) checkReference(reference);
       const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
@@ -64,7 +64,7 @@ function addResend(parent: Command, cli: Cli): void {
     "railkv messages resend 'jinghu/G1/2026-12-01/4711#2' --buyer alice",
     'railkv messages resend --all',
   ]);
-  clusterOptions(fixedZoneOption(buyerOption(command))).action((id, values) =>
+  clusterOptions(railwayZoneOption(buyerOption(command))).action((id, values) =>
     cli.run(command, 'changes', async (invocation) => {
       if (values.all && (id ?? values.buyer) !== undefined)
         throw new UsageError(

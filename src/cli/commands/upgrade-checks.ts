@@ -171,6 +171,9 @@ const CHECKS: Record<BreakId, Check> = {
   'retry-option': takesPayments,
   'dated-cancellations': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose departed runs a script may cancel' : undefined,
+  'railway-zone': takesPayments,
+  'unopened-room': ({ view }) =>
+    view.cluster.sales === 'paid' ? 'its sales mode allows waiting rooms' : undefined,
 };
 
 export interface UpgradeStep {

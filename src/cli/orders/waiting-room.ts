@@ -3,6 +3,7 @@
 import { Option } from '@commander-js/extra-typings';
 import type { PassStanding, RailkvClient, Room } from '../../client/index.js';
 import { hasReason } from '../../railway/sales/public-error.js';
+import { shownZone } from '../default-zone.js';
 import type { Invocation } from '../invocation.js';
 import { collect } from '../options.js';
 import { withLocalTimes } from '../output/local-times.js';
@@ -53,12 +54,13 @@ export async function throughRooms<T>(
 }
 
 async function waitForTurn(client: RailkvClient, pass: string, invocation: Invocation): Promise<void> {
+  const timezone = (invocation.isZoneNamed ? undefined : await shownZone(client)) ?? invocation.timezone;
   let reportedMs = Number.NEGATIVE_INFINITY;
   await client.rooms.waitForTurn(pass, {
     onProgress: (standing, room) => {
       if (invocation.terminal.now() - reportedMs < REPORT_MS) return;
       reportedMs = invocation.terminal.now();
-      invocation.note(progressOf(standing, room, invocation.timezone));
+      invocation.note(progressOf(standing, room, timezone));
     },
   });
 }

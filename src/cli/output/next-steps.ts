@@ -149,7 +149,8 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   PASS_REQUIRED: 'join the waiting room and order with its pass: railkv buy does both',
   NOT_YOUR_TURN: 'wait for your turn, and order again; railkv room list shows the queue',
   ROOM_NOT_FOUND: 'list the waiting rooms: railkv room list',
-  ROOM_EXISTS: 'show the other room with railkv room list, and end it or choose another id, date or line',
+  ROOM_EXISTS:
+    'show the other room with railkv room list, and add --replace to change it, or choose another id, date or line',
 };
 
 /** Returns the next step for an error's reason, with the cluster id filled in if the error provides it. */

@@ -107,7 +107,7 @@ export interface KvApi {
    * Acquires a lock, which is a key with a TTL that this client renews until `release`. Waiters are served in order of arrival. A holder that
    * is paused can outlive its lock, so protect every write with the lock's `token` or `fence`. For a leader election, put the
    * candidate's address in `value`, and let observers `watch` the key.
-   * @throws RailkvError LOCK_HELD if another process still holds the lock after `waitMs`.
+   * @throws RailkvError LOCK_HELD if another process still holds the lock after `waitMs`, or a reason of `put`.
    */
   lock(key: string, options?: KvLockOptions): Promise<KvLock>;
 

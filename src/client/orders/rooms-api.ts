@@ -90,7 +90,12 @@ export interface RoomsApi {
 export interface NewRoom {
   /** 1 to 32 letters, digits, dashes and underscores. */
   readonly id: string;
-  /** The room covers the runs with this service date (`YYYY-MM-DD`). */
+  /**
+   * Replaces the room that has this id in one step, so that its trains are never sold without a pass. Its queue is deleted, and its
+   * passes become invalid. It needs cluster level 32.
+   */
+  readonly replace?: boolean;
+  /** The room covers the runs with this service date (`YYYY-MM-DD`), and the others that leave on it. */
   readonly date: string;
   /** Restricts the room to the runs of one line. */
   readonly line?: string;

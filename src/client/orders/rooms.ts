@@ -46,7 +46,7 @@ export class Rooms implements RoomsApi {
       });
     checkNumbers({ opensMs, endsMs, rateMax: rateMax ?? 1 });
     const create = { id, date, line, opensMs, endsMs, rateMax: rateMax ?? 0, sellers: [...sellers] };
-    const created = await this.#change({ create }, options);
+    const created = await this.#change({ create, ...(room.replace && { replace: true }) }, options);
     const unconfirmed = await this.#nodesWithout(created.revision, options);
     return { ...roomSettingsFromWire(created.room ?? {}), unconfirmed };
   }
@@ -154,6 +154,8 @@ export class Rooms implements RoomsApi {
     options: CallOptions,
   ): Promise<pb.ChangeRoomResponse> {
     const deadline = this.context.commandDeadline(options);
+    if (change.replace)
+      await this.placement.requireLevel(LEVEL_OF.replacedRooms, 'the call replaces a waiting room', deadline);
     if (change.cover)
       await this.placement.requireLevel(LEVEL_OF.roomRuns, 'the call adds runs to a waiting room', deadline);
     if (change.extend || change.postpone)

@@ -272,6 +272,16 @@ export const BREAKS = {
     gain: 'The railway kept the fares of a train that never left, because its passengers counted as arrived.',
     step: 'Add `--since start`, `--since now` or a duration to each such `railkv run cancel` and `run amend` in a script, and `sinceMs` to each such call of the SDK or gRPC.',
   },
+  'railway-zone': {
+    title: 'Times that belong to no train use the time zone of the trains, and not Asia/Shanghai.',
+    gain: 'A waiting room for 08:00 in Berlin ran from 01:00 to 03:00, and the daily limits reset in the afternoon.',
+    step: 'Add `--timezone` to a `railkv room` command that runs before any train is published, or whose trains have several zones. Check the times of existing rooms, which keep their instants. To keep the former reset of the daily limits, add `timezone: Asia/Shanghai` to the order rules.',
+  },
+  'unopened-room': {
+    title: '`railkv room end` needs `--sell-now` before the room has opened.',
+    gain: 'Ending a room to correct it sold its trains without a queue.',
+    step: 'Add `--sell-now` to such a command, or correct the room with `railkv room create --replace` once the cluster has level 32.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -1,12 +1,16 @@
 /** Finds the railway's own time zone and language in its timetable, for the places where no train or reader decides them. */
 import type { ReadCallOptions, RunSummary, Station, TicketsApi } from '../../client/index.js';
+import { inParallel } from '../../env/in-parallel.js';
 import { ignoreRefusal } from '../../proto/errors.js';
+import { DAY_MS } from '../../rules/dates.js';
 import { isChinese } from '../../rules/stations/translations.js';
 import { isoIn } from '../../text/time-zones.js';
 import type { Language } from './texts/language.js';
 
 /** The options of a read whose result is optional, and which must therefore not hold up its caller during an outage. */
 export const BRIEFLY = { read: 'stale', timeoutMs: 1_000 } as const;
+
+const READS_IN_FLIGHT = 16;
 
 type Tickets = Pick<TicketsApi, 'lines' | 'runs'>;
 type WithStations = Tickets & Pick<TicketsApi, 'stations'>;
@@ -43,6 +47,21 @@ export function railwayLanguage(tickets: WithStations): () => Promise<Language> 
   };
 }
 
-/** Whether the clocks of two time zones show different times now. */
-export const clocksDiffer = (zone: string, other: string, nowMs: number): boolean =>
-  isoIn(zone, nowMs) !== isoIn(other, nowMs);
+/** Returns the time zones at both ends of the first run of each line. Zones whose clocks agree all year count as one. */
+export async function zonesOfTrains(
+  tickets: Tickets,
+  call: ReadCallOptions,
+  nowMs: number,
+  line?: string,
+): Promise<string[]> {
+  const lines = (await tickets.lines(call)).filter((each) => each.line === (line ?? each.line));
+  const named = new Set<string | undefined>();
+  await inParallel(lines, READS_IN_FLIGHT, async (each) => {
+    const run = await firstRunOf(tickets, call, each.line);
+    named.add(run?.fromTimezone).add(run?.toTimezone);
+  });
+  const clocksOf = (zone: string): string =>
+    [0, 91, 182, 273].map((days) => isoIn(zone, nowMs + days * DAY_MS)).join();
+  const zones = [...named].filter((zone) => zone !== undefined).sort();
+  return zones.filter((zone, at) => zones.findIndex((other) => clocksOf(other) === clocksOf(zone)) === at);
+}

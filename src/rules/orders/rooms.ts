@@ -1,5 +1,7 @@
 /** The settings of a waiting room and the runs that it covers. Nodes, order services and the SDK share these definitions. */
 import type { pb } from '../../proto/index.js';
+import { DAY_MS } from '../dates.js';
+import { offsetMs } from '../zone-offsets.js';
 
 export const ROOM_ID_SHAPE = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 /** The default ceiling of the admission rate, per second. An operator should set it below the measured rate of paid orders. */
@@ -14,7 +16,7 @@ export const POSTPONE_BEFORE_MS = 15_000;
 export interface RoomSettings {
   /** The name that was given to the room when it was created. */
   readonly id: string;
-  /** The room covers the runs with this service date (`YYYY-MM-DD`). */
+  /** The room covers the runs with this service date (`YYYY-MM-DD`), and the others that leave on it. */
   readonly date: string;
   /** If present, the room covers only the runs of this line. */
   readonly line?: string;
@@ -80,21 +82,56 @@ export const hasAddedRun = ({ addedRuns }: RoomSettings, run: pb.RunKey.$Propert
     ({ line, train, date }) => train === run.train && date === run.date && line === run.line,
   ) === true;
 
+/** The fields of a run key, as the wire has them. */
+interface NamedRun {
+  readonly line?: string | null;
+  readonly train?: string | null;
+  readonly date?: string | null;
+}
+
+/** A run's first departure is at most this many days from its service date. */
+const DEPARTURE_DAYS_MAX = 4;
+
+const coversLine = ({ line, endsMs }: RoomSettings, run: NamedRun, nowMs: number): boolean =>
+  (line === undefined || line === run.line) && nowMs < endsMs;
+
+/** Whether the day on which a run leaves can decide its room, so that the caller must know the run's present times. */
+export const dependsOnDeparture = (rooms: readonly RoomSettings[], run: NamedRun, nowMs: number): boolean =>
+  rooms.some(
+    (room) =>
+      coversLine(room, run, nowMs) &&
+      room.date !== run.date &&
+      Math.abs(Date.parse(room.date) - Date.parse(run.date ?? '')) <= DEPARTURE_DAYS_MAX * DAY_MS,
+  );
+
+/** Returns the local date of a run's first departure. */
+export function departureDayOf(
+  dayStartMs: number,
+  timezone: string,
+  { departureS, timezone: ofStop }: { readonly departureS: number; readonly timezone?: string },
+): string {
+  const leavesMs = dayStartMs + 1_000 * departureS;
+  return new Date(leavesMs + offsetMs(ofStop || timezone || 'UTC', leavesMs)).toISOString().slice(0, 10);
+}
+
 /**
- * Returns the waiting room in which a run is sold, or undefined if there is none. A room that has added the run takes precedence over
- * the room of the run's service date.
+ * Returns the waiting room in which a run is sold, or undefined if there is none. That is the room that has added the run, else the room of
+ * the day on which it leaves, else the room of its service date.
  * @param nowMs The current time in milliseconds since the epoch. A room that has ended covers no run.
+ * @param departureDay Returns the result of `departureDayOf`, or undefined if that is unknown. It is called only if it matters.
  */
 export function roomOfRun<T extends RoomSettings>(
   rooms: readonly T[],
-  run: { readonly line?: string | null; readonly train?: string | null; readonly date?: string | null },
+  run: NamedRun,
   nowMs: number,
+  departureDay?: () => string | undefined,
 ): T | undefined {
+  if (rooms.length === 0) return undefined;
+  const ofDay = (day: string | null | undefined): T | undefined =>
+    rooms.find((room) => room.date === day && coversLine(room, run, nowMs));
   return (
     rooms.find((room) => nowMs < room.endsMs && hasAddedRun(room, run)) ??
-    rooms.find(
-      ({ date, line, endsMs }) =>
-        date === run.date && (line === undefined || line === run.line) && nowMs < endsMs,
-    )
+    (dependsOnDeparture(rooms, run, nowMs) ? ofDay(departureDay?.()) : undefined) ??
+    ofDay(run.date)
   );
 }

@@ -40,16 +40,17 @@ export class ForwardedCalls {
 
   /** @param methods The node's methods, by gRPC path. */
   constructor(
-    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'versions' | 'view'>,
+    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'store' | 'versions' | 'view'>,
     private readonly methods: ReadonlyMap<string, RelayedMethod>,
     private readonly audit: Audit,
   ) {}
 
   /**
-   * Serves a call, unless it is not newer than the peer's latest. A duplicate must not run, because the client may have received a
+   * Serves a call, unless it is not newer than the peer's latest, or was meant for an earlier process of this node. A duplicate must not run, because the client may have received a
    * refusal for the original.
    */
   take(peer: string, incarnation: number, call: pb.ForwardedCall.$Properties): void {
+    if (call.toIncarnation && call.toIncarnation !== this.node.core.store.incarnation) return;
     const id = call.id ?? 0;
     const latest = this.#latest.get(peer);
     if (latest?.incarnation === incarnation && id <= latest.id) return;

@@ -80,6 +80,7 @@ export class Forwarder implements ForwardingService {
       prefixes: [...(caller.prefixes ?? [])],
       from,
       timeoutMs,
+      toIncarnation: liveness.incarnation(node),
     };
     if (!versions.send(node, { forwardedCalls: [call] }))
       throw this.#notSent(node, 'it has no connection to that node');
@@ -89,7 +90,7 @@ export class Forwarder implements ForwardingService {
       this.#waiting.set(id, {
         usage,
         node,
-        incarnation: liveness.incarnation(node),
+        incarnation: call.toIncarnation,
         bytes,
         deadlineMs,
         resolve,

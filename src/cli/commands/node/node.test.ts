@@ -361,8 +361,8 @@ describe('railkv maintenance, operator, group why and line', () => {
     const none = await runWith(['operator', 'history', '--node', 'n1'], { operations: { operators, node } });
     expect(none).toMatchObject({ stdout: '', stderr: 'no operator on n1 has finished yet\n' });
     const some = await runWith(['operator', 'history', '--node', 'n2'], { operations: { operators } });
-    expect(some.stdout).toMatch(/ENDED \+08:00 /);
-    expect(some.stdout).toContain('1970-01-01 08:01:01');
+    expect(some.stdout).toMatch(/ENDED \+00:00 /);
+    expect(some.stdout).toContain('1970-01-01 00:01:01');
   });
 
   it('cancels once, and rejects an invalid operator id', async () => {

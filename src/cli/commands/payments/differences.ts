@@ -7,7 +7,7 @@ import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { buyerOf, buyerOption, clusterOptions, fixedZoneOption, parseCount } from '../../options.js';
+import { buyerOf, buyerOption, clusterOptions, parseCount, railwayZoneOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 
 const LIMIT_MAX = 1_000;
@@ -20,7 +20,7 @@ export function addDifferences(parent: Command, cli: Cli): void {
     )
     .option('--limit <count>', `maximum length of each list, up to ${LIMIT_MAX}`, '100');
   addExamples(command, ['railkv payments differences']);
-  clusterOptions(fixedZoneOption(command)).action((values) =>
+  clusterOptions(railwayZoneOption(command)).action((values) =>
     cli.run(command, 'reads', async (invocation) => {
       const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
       const client = await invocation.client();

@@ -10,7 +10,7 @@ import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { buyerOf, buyerOption, clusterOptions, fixedZoneOption, parseCount } from '../../options.js';
+import { buyerOf, buyerOption, clusterOptions, parseCount, railwayZoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
 import { canonicalReference, checkReference } from '../../references.js';
@@ -46,7 +46,7 @@ function addList(parent: Command, cli: Cli): void {
     .option('--failed', 'list only failed refunds, which need an operator')
     .option('--limit <count>', `maximum number of orders, up to ${LIMIT_MAX}`, '100');
   addExamples(command, ['railkv payments', 'railkv payments list --failed']);
-  clusterOptions(fixedZoneOption(command)).action((values) =>
+  clusterOptions(railwayZoneOption(command)).action((values) =>
     cli.run(command, 'reads', async (invocation) => {
       const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
       const client = await invocation.client();

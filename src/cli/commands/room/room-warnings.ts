@@ -3,8 +3,8 @@ import { RailkvError, type RoomSettings } from '../../../client/index.js';
 import { roomProblems } from '../../../health/room-openings.js';
 import {
   type Comparison,
+  departureDay,
   lateOpening,
-  leavesOn,
   type RoomRuns,
   readRoomRuns,
   runNames,
@@ -12,7 +12,6 @@ import {
 import { hasAddedRun } from '../../../rules/orders/rooms.js';
 import { plural } from '../../../text/format.js';
 import { confirm } from '../../confirm.js';
-import { defaultZoneWarnings } from '../../default-zone.js';
 import type { Invocation } from '../../invocation.js';
 
 /** @throws RailkvError if a read fails. */
@@ -20,8 +19,8 @@ export async function compareRoom(
   room: RoomSettings,
   invocation: Invocation,
 ): Promise<{ runs: RoomRuns; comparison: Comparison }> {
-  const { call, terminal, timezone } = invocation;
   const client = await invocation.client();
+  const { call, terminal, timezone } = invocation;
   const [lines, { rooms }] = await Promise.all([client.tickets.lines(call), client.rooms.settings(call)]);
   const comparison = { lines, nowMs: terminal.now(), timezone, call };
   return { runs: await readRoomRuns(client, room, rooms, comparison), comparison };
@@ -33,10 +32,7 @@ export async function timetableWarnings(room: RoomSettings, invocation: Invocati
     const { runs, comparison } = await compareRoom(room, invocation);
     const problems = await roomProblems(await invocation.client(), room, runs, comparison);
     const warnings = problems.map(({ message, next }) => `${message}; ${next}`);
-    // Without JSON, this warning has been printed before the change.
-    if (invocation.json && !invocation.isZoneNamed)
-      warnings.push(...(await defaultZoneWarnings(await invocation.client(), comparison.nowMs)));
-    const others = runs.covered.filter((each) => !leavesOn(room.date, each) && !hasAddedRun(room, each.run));
+    const others = runs.filter((each) => departureDay(each) !== room.date && !hasAddedRun(room, each.run));
     if (others.length > 0)
       warnings.push(
         `waiting room ${room.id} also covers ${plural(others.length, 'run')} of service date ${room.date} leaving on another day: ${runNames(others)}; a room that you create for that day takes them over`,

@@ -44,6 +44,7 @@ describe('railkv room create', () => {
   it('reads the opening in the given time zone, and ends the room after --for', async () => {
     const { asked, stdout } = await create(
       ...['--opens', '2027-01-18 08:00', '--for', '90m', '--seller', 'a', '--seller', 'b', '-o', 'json'],
+      ...['--timezone', 'Asia/Shanghai'],
     );
     const opensMs = Date.parse('2027-01-18T08:00+08:00');
     expect(asked).toMatchObject([

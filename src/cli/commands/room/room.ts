@@ -1,35 +1,36 @@
 /** `railkv room`: creates, shows, changes and ends waiting rooms. */
 import type { Command } from '@commander-js/extra-typings';
 import { RailkvError, type Room, type RoomSettings } from '../../../client/index.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
-import { plannedEndOf, ROOM_RATE_DEFAULT } from '../../../rules/orders/rooms.js';
+import { hasAddedRun, plannedEndOf, ROOM_RATE_DEFAULT } from '../../../rules/orders/rooms.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { parseDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
-import { parseDurationFlag, parseInstant, SERVICE_DATE_HELP } from '../../dates.js';
+import { checkDate, parseDurationFlag, SERVICE_DATE_HELP } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import {
   clusterOptions,
   collect,
-  fixedZoneOption,
   type OptionsOf,
   optionGroup,
   parseCount,
+  railwayZoneOption,
 } from '../../options.js';
 import { withLocalTimes } from '../../output/local-times.js';
 import { dateAndTime } from '../../output/order.js';
 import { roomFacts, roomJson, roomsTable } from './room-output.js';
+import { dateOf, timeOf } from './room-times.js';
 import { compareRoom, confirmOpening, timetableWarnings } from './room-warnings.js';
 
 const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyers that it has admitted, and each buyer gets one order. Buyers who
 join before the opening get their places by lot, and later ones in order of arrival. The admission rate starts at 25 a second,
 rises to --rate, and falls while the cluster, a gateway or the payment provider is slow. railkv buy and the web shop join by themselves.`;
 
-const roomOptions = optionGroup((command: Command) => clusterOptions(fixedZoneOption(command)));
+const roomOptions = optionGroup((command: Command) => clusterOptions(railwayZoneOption(command)));
 
 export function addRoom(parent: Command, cli: Cli): void {
   const room = parent
@@ -74,14 +75,13 @@ export function addRoom(parent: Command, cli: Cli): void {
   const cover = roomOptions(
     room
       .command('cover <id>')
-      .description("Add the runs that leave on a waiting room's date, but have another service date."),
+      .description("Keep the runs of other service dates that leave on a waiting room's date in that room."),
   );
   addExamples(
     cover,
     ['railkv room cover spring'],
-    `A train at 00:30 may belong to the previous service date. railkv room create and every import add such runs themselves, so
-this command is for runs that the SDK has published or railkv run amend has moved. They stay in the room until it ends.
-It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for the service date of these runs.`,
+    `A train at 00:30 may belong to the previous service date. A room covers such a run for as long as it leaves on the room's date.
+After this command, it stays in the room even if an amendment moves it to another day. railkv room create and every import do the same.`,
   );
   cover.action((id) => cli.run(cover, 'changes', (invocation) => coverRuns(id, invocation)));
 
@@ -91,14 +91,15 @@ It needs cluster level ${LEVEL_OF.roomRuns}. Below that level, create a room for
   const end = room
     .command('end <id>')
     .description('End a waiting room before its time. Its trains are then sold to all buyers at once.')
-    .option('--yes', 'end the room even if buyers are waiting');
+    .option('--yes', 'end the room even if buyers are waiting')
+    .option('--sell-now', 'end a room that has not opened, which puts its trains on sale before the opening');
   addExamples(
     end,
     ['railkv room end spring'],
-    'The queue is deleted, and cannot be restored. To stop admitting buyers for a while, use railkv room pause.',
+    'The queue is deleted, and cannot be restored. To stop admitting buyers for a while, use railkv room pause.\nTo correct its settings, use railkv room create --replace.',
   );
-  roomOptions(end).action((id, { yes }) =>
-    cli.run(end, 'changes', (invocation) => endRoom(id, yes === true, invocation)),
+  roomOptions(end).action((id, values) =>
+    cli.run(end, 'changes', (invocation) => endRoom(id, values, invocation)),
   );
 }
 
@@ -120,7 +121,12 @@ function addCreate(room: Command, cli: Cli) {
       '--seller <name>',
       'a seller that may queue for the buyers whom it names; can be repeated',
       collect,
-    );
+    )
+    .option(
+      '--replace',
+      'replace the room that has this id, without a moment in which its trains need no pass',
+    )
+    .option('--yes', 'replace the room even if buyers are waiting');
   addExamples(
     own,
     [
@@ -130,7 +136,8 @@ function addCreate(room: Command, cli: Cli) {
     `${HOW_IT_WORKS}
 
 A room needs the sales mode paid. It closes the sale as soon as it exists, so create it before you publish the trains, and let it
-open when their sale does. Dates and times are in --timezone (default Asia/Shanghai).`,
+open when their sale does. Dates and times are in the trains' time zone. Name it with --timezone if no train is published yet,
+or if the trains have several.`,
   );
   const command = roomOptions(own);
   command.action((id, values) =>
@@ -182,26 +189,28 @@ async function createRoom(
   invocation: Invocation,
 ): Promise<Result> {
   const { line, seller: sellers = [] } = values;
-  const date = parseDate(values.date, invocation.today);
-  const opensMs = timeOf(values.opens, invocation);
-  const endsMs = opensMs + parseDurationFlag(values.for);
+  checkDate(values.date);
+  const lastsMs = parseDurationFlag(values.for);
   const rateMax = parseCount(values.rate, '--rate', 1, 100_000);
   if (line === '') throw new UsageError('--line is empty', 'name a line, or omit --line to cover all lines');
+  const opensMs = await timeOf(values.opens, invocation, line);
+  const date = await dateOf(values.date, invocation, line);
+  if (values.replace && !values.yes) await confirmLostQueue(id, 'replacing', 'must join again', invocation);
   const client = await invocation.client();
   const lines = line === undefined ? [] : await client.tickets.lines(invocation.call);
-  const asked = { id, date, ...(line && { line }), opensMs, endsMs, rateMax, sellers };
-  const created = await client.rooms.create(asked, invocation.call);
+  const asked = { id, date, ...(line && { line }), opensMs, endsMs: opensMs + lastsMs, rateMax, sellers };
+  const created = await client.rooms.create(
+    { ...asked, ...(values.replace && { replace: true }) },
+    invocation.call,
+  );
   const warnings = created.unconfirmed.map(
     (node) =>
       `node ${node} did not confirm the room, and could sell its trains until it does: see railkv status`,
   );
   if (line !== undefined && !lines.some((each) => each.line === line))
     warnings.push(`there is no line ${line} yet: check the spelling with railkv line list`);
-  const room = await withMissedRuns(created, invocation).catch((error: unknown) => {
-    if (!(error instanceof RailkvError)) throw error;
-    warnings.push(`the runs of other service dates that leave on ${date} were not added: ${error.message}`);
-    return created;
-  });
+  // The room covers these runs even if this fails.
+  const room = (await withAddedRuns(created, invocation).catch(ignoreRefusal)) ?? created;
   warnings.push(...(await timetableWarnings(room, invocation)));
   const title = `${invocation.colours.green('done')} created waiting room ${id}`;
   return { ...report(title, room, invocation, warnings), next: `watch the queue: railkv room show ${id}` };
@@ -218,7 +227,7 @@ async function extendRoom(
       "for example: railkv room extend spring --until 'tomorrow 12:00'",
     );
   const byMs = by === undefined ? 0 : parseDurationFlag(by);
-  const untilMs = until === undefined ? undefined : timeOf(until, invocation);
+  const untilMs = until === undefined ? undefined : await timeOf(until, invocation);
   const { rooms } = await invocation.client();
   const endsMs = untilMs ?? plannedEndOf(named(id, (await rooms.settings(invocation.call)).rooms)) + byMs;
   if (untilMs === undefined) await confirmEnd(id, endsMs, invocation);
@@ -242,7 +251,7 @@ async function postponeRoom(
   invocation: Invocation,
 ): Promise<Result> {
   const { call, terminal, json } = invocation;
-  const opensMs = timeOf(opens, invocation);
+  const opensMs = await timeOf(opens, invocation);
   const { rooms } = await invocation.client();
   if (!yes && terminal.inIsTty && !json)
     await confirmOpening({ ...named(id, (await rooms.settings(call)).rooms), opensMs }, invocation);
@@ -250,8 +259,10 @@ async function postponeRoom(
 }
 
 /** Adds the published runs that leave on the room's date, but have another service date. @returns `room` itself if there are none */
-async function withMissedRuns(room: RoomSettings, invocation: Invocation): Promise<RoomSettings> {
-  const missed = (await compareRoom(room, invocation)).runs.missed.map(({ run }) => run);
+async function withAddedRuns(room: RoomSettings, invocation: Invocation): Promise<RoomSettings> {
+  const missed = (await compareRoom(room, invocation)).runs
+    .map(({ run }) => run)
+    .filter((run) => run.date !== room.date && !hasAddedRun(room, run));
   if (missed.length === 0) return room;
   return await (await invocation.client()).rooms.cover(room.id, missed, invocation.call);
 }
@@ -263,7 +274,7 @@ async function coverRuns(id: string, invocation: Invocation): Promise<Result> {
     id,
     (await rooms.settings(call)).rooms.filter(({ endsMs }) => terminal.now() < endsMs),
   );
-  const changed = await withMissedRuns(room, invocation);
+  const changed = await withAddedRuns(room, invocation);
   if (changed === room)
     return report(
       `nothing to do: waiting room ${id} covers every published run that leaves on ${room.date}`,
@@ -305,13 +316,6 @@ const pauseWarnings = ({ paused, plannedEndsMs }: RoomSettings): string[] =>
       ]
     : [];
 
-function timeOf(text: string, { terminal, timezone }: Invocation): number {
-  const nowMs = Math.round(terminal.now());
-  if (text === 'now') return nowMs;
-  const delay = /^\+(\S+)$/.exec(text)?.[1];
-  return delay === undefined ? parseInstant(text, timezone, nowMs) : nowMs + parseDurationFlag(delay);
-}
-
 /** Returns the rooms with their queues, or only their settings if no order service is running. */
 async function readRooms(invocation: Invocation): Promise<readonly (Room | RoomSettings)[]> {
   const client = await invocation.client();
@@ -350,13 +354,31 @@ async function showRoom(id: string, invocation: Invocation): Promise<Result> {
   return { human: `waiting room ${id}\n${roomFacts(room, invocation)}`, json: roomJson(room, invocation) };
 }
 
-async function endRoom(id: string, isConfirmed: boolean, invocation: Invocation): Promise<Result> {
-  const room = isConfirmed ? undefined : (await readRooms(invocation)).find((each) => each.id === id);
-  if (room !== undefined && !('waiting' in room && room.waiting === 0))
-    await confirm(
-      invocation,
-      `ending waiting room ${id} deletes its queue, and lets ${'waiting' in room ? `the buyers of ${room.waiting} waiting places` : 'all waiting buyers'} order at once`,
+async function confirmLostQueue(
+  id: string,
+  doing: string,
+  effect: string,
+  invocation: Invocation,
+): Promise<void> {
+  const room = (await readRooms(invocation)).find((each) => each.id === id);
+  if (room === undefined || ('waiting' in room && room.waiting === 0)) return;
+  const buyers = 'waiting' in room ? `the buyers of ${room.waiting} waiting places` : 'all waiting buyers';
+  await confirm(invocation, `${doing} waiting room ${id} deletes its queue, and ${buyers} ${effect}`);
+}
+
+async function endRoom(
+  id: string,
+  { yes, sellNow }: { readonly yes?: true; readonly sellNow?: true },
+  invocation: Invocation,
+): Promise<Result> {
+  const { rooms } = await (await invocation.client()).rooms.settings(invocation.call);
+  const opensMs = rooms.find((room) => room.id === id)?.opensMs ?? 0;
+  if (!sellNow && invocation.terminal.now() < opensMs)
+    throw new UsageError(
+      `waiting room ${id} opens at ${dateAndTime(invocation.timezone, opensMs)}, and ending it would sell its trains now, without a queue`,
+      `to correct its settings: railkv room create ${shellWord(id)} --replace; to sell now, add --sell-now`,
     );
+  if (!yes) await confirmLostQueue(id, 'ending', 'can then order at once', invocation);
   const ended = (await (await invocation.client()).rooms.end(id, invocation.call)) !== undefined;
   return {
     human: ended

@@ -21,6 +21,7 @@ import { requireLocalOnMacos, requireNodePlatform } from '../../../ops/local-clu
 import { checkPortsFree, freePort, isFree } from '../../../ops/local-cluster/ports.js';
 import { Sidecars } from '../../../ops/local-cluster/sidecars.js';
 import { WebSidecar } from '../../../ops/local-cluster/web-sidecar.js';
+import { dateIn } from '../../../text/time-zones.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { CliHost } from '../../host.js';
@@ -32,6 +33,9 @@ import { RollingWindow } from './rolling-window.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { startTimetable, timetableOptions } from './start-timetable.js';
 import { clusterExport } from './suggestions.js';
+
+/** The time zone of the sample's trains, which decides its first date. */
+const SAMPLE_ZONE = 'Asia/Shanghai';
 
 const NOTES = `The first start creates the nodes' directories and publishes a sample timetable. Later starts reuse the data. If only some nodes
 have a directory, the command fails and creates nothing.
@@ -79,7 +83,8 @@ export function addStart(parent: Command, cli: Cli): void {
     NOTES,
   );
   timezoneOption(securityOptions(timetableOptions(command))).action((values) =>
-    cli.run(command, 'changes', async ({ terminal, colours, today, caller, host }) => {
+    cli.run(command, 'changes', async ({ terminal, colours, timezone, isZoneNamed, caller, host }) => {
+      const today = dateIn(isZoneNamed ? timezone : SAMPLE_ZONE, terminal.now());
       requireNodePlatform();
       const template = join(packageRoot(host.main), DEFAULT_CONFIG);
       const given = clusterFileToStart(values, template, (text) => terminal.out(text));

@@ -11,7 +11,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation } from '../../invocation.js';
-import { clusterOptions, type OptionsOf, parseCount, timezoneOption } from '../../options.js';
+import { clusterOptions, type OptionsOf, parseCount, railwayZoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { renderTop } from './screen.js';
 
@@ -32,7 +32,7 @@ export function addTop(parent: Command, cli: Cli) {
     )
     .option('--every <duration>', 'the interval between samples', '2s')
     .option('--count <n>', 'exit after this many samples');
-  const command = timezoneOption(clusterOptions(own));
+  const command = railwayZoneOption(clusterOptions(own));
   addExamples(
     command,
     ['railkv top', 'railkv top --every 5s --count 1', 'railkv top -o json | head -3'],

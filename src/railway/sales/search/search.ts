@@ -13,6 +13,7 @@ import {
   type TripFares,
 } from '../../../client/index.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
+import { dateIn } from '../../../text/time-zones.js';
 import { offerIdOf } from '../ids.js';
 import { type CancelledTrain, cancelledTrains } from './cancelled-trains.js';
 import { type EmptySearch, explainNoTrains, lineDates, type NoTrains } from './no-trains.js';
@@ -169,7 +170,10 @@ export function pricedOffer(
   rooms: readonly Room[],
   nowMs: number,
 ): PricedOffer {
-  const room = roomOfRun(rooms, offer.run, nowMs);
+  // An offer shows the run's first departure only if it begins there. Otherwise, the order service names the room.
+  const room = roomOfRun(rooms, offer.run, nowMs, () =>
+    offer.from.stop === 0 ? dateIn(offer.from.timezone ?? offer.timezone, offer.departureMs) : undefined,
+  );
   return {
     ...offer,
     id: offerIdOf(offer),

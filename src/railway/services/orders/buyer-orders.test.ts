@@ -56,9 +56,9 @@ async function addUpToLimit(
   stateOf: (number: number) => OrderState,
 ): Promise<number> {
   const read = async (reference: string) =>
-    ({ reference, state: stateOf(Number(reference.slice(1))) }) as Order;
+    ({ reference, createdMs: 0, state: stateOf(Number(reference.slice(1))) }) as Order;
   for (let added = 0; added < 400; added += 1) {
-    const rules = { ...DEFAULT_RULES, ...limits };
+    const rules = { ...DEFAULT_RULES, ...limits, timezone: 'UTC' };
     const page = await checkLimits(await newest(), rules, 1_000, read).catch(() => undefined);
     if (page === undefined) return added;
     await add(first + added, page);
@@ -77,7 +77,12 @@ it('counts cancelled orders that later purchases have pushed into the archive', 
   expect(
     await addUpToLimit(0, { droppedADay: 3 }, (number) => (number % 120 === 0 ? 'cancelled' : 'sold')),
   ).toBe(241);
-  const tomorrow = await checkLimits(await newest(), DEFAULT_RULES, 86_400_000, async () => undefined);
+  const tomorrow = await checkLimits(
+    await newest(),
+    { ...DEFAULT_RULES, timezone: 'UTC' },
+    86_400_000,
+    async () => undefined,
+  );
   expect(tomorrow.droppedMs).toEqual([]);
 });
 

@@ -2,11 +2,13 @@
  * Computes the fares of all journeys of a run, which gateways keep. A train has the same fares on most dates, so a table is computed
  * once for those dates, and is sent only to a caller that does not have its hash.
  */
+
 import { LRUCache } from 'lru-cache';
 import type { CallOptions, FareTableQuery } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import { departureDayOf } from '../../../rules/orders/rooms.js';
 import { contentHash } from '../../../rules/trains/plan-hash.js';
 import {
   FARE_TABLES_MAX,
@@ -159,7 +161,12 @@ export class FareTables {
       departureMs: dayStartMs + 1_000 * departureS,
       opensMs: 0,
     }));
-    const table = await this.#compute({ run, version: planVersion, stops, classes }, tariff);
+    const { timezone } = schedule;
+    const departureDay = departureDayOf(dayStartMs, timezone, schedule.stops[0]!);
+    const table = await this.#compute(
+      { run, version: planVersion, stops, classes, timezone, departureDay },
+      tariff,
+    );
     this.#kept.set(key, table);
     return table;
   }

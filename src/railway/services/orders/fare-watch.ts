@@ -20,8 +20,6 @@ import {
 import type { FareTable } from '../../fares/fare-table.js';
 import type { Fares } from '../../fares/fares.js';
 import type { Catalogue } from '../../fares/timetable-names.js';
-import { clocksDiffer } from '../../sales/railway-locale.js';
-import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import type { Fault, HasFaults, Worker } from '../services.js';
 import type { LineSchedules } from './line-schedules.js';
 import type { Pricing } from './pricing.js';
@@ -56,7 +54,6 @@ export class FareWatch implements Worker, HasFaults {
   readonly #poller: PeriodicTask;
   #checked: { readonly table: FareTable; readonly lines: number } | undefined;
   readonly #lines = new Map<string, CheckedLine>();
-  #hasWarnedOfZone = false;
   #changedMs = 0;
   #dueMs = 0;
 
@@ -124,7 +121,6 @@ export class FareWatch implements Worker, HasFaults {
       ({ dayStartsMs, stops }) =>
         (dayStartsMs.at(-1) ?? 0) + 1_000 * (stops.at(-1)?.arrivalS ?? 0) > clock.wallMs(),
     );
-    if (current[0]) this.#checkZone(current[0].timezone);
     const runs = current.map(({ train, dates }) => ({ line, train, date: dates.at(-1)! }));
     const key = JSON.stringify([fares.hash, runs, current.map(({ id }) => id)]);
     if (known?.key === key && clock.monotonicMs() < known.untilMs) return known.report;
@@ -133,23 +129,6 @@ export class FareWatch implements Worker, HasFaults {
     if (whole.runs === runs.length)
       this.#lines.set(line, { key, untilMs: clock.monotonicMs() + REPORT_MS, report });
     return report;
-  }
-
-  /** The default time zone of the rules stays for compatibility, so a railway elsewhere gets a warning. */
-  #checkZone(trains: string): void {
-    const { tariff, clock, log } = this.parts;
-    const { timezone } = tariff().rules;
-    if (
-      this.#hasWarnedOfZone ||
-      timezone !== DEFAULT_RULES.timezone ||
-      !clocksDiffer(timezone, trains, clock.wallMs())
-    )
-      return;
-    this.#hasWarnedOfZone = true;
-    log.warn(
-      { timezone, trains, next: `add "timezone: ${trains}" to the order rules` },
-      'daily limits reset in another time zone than that of the trains',
-    );
   }
 
   #report(faults: readonly Fault[]): void {

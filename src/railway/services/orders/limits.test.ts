@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Order, OrderState } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { DEFAULT_RULES } from '../../sales/rules/rules.js';
+import { DEFAULT_RULES as DEFAULTS } from '../../sales/rules/rules.js';
 import type { Page } from './buyer-orders.js';
 import { checkLimits } from './limits.js';
 
+const DEFAULT_RULES = { ...DEFAULTS, timezone: 'Asia/Shanghai' };
 const HOUR = 3_600_000;
 /** 23:30 in Shanghai. */
 const NOW = Date.UTC(2026, 11, 1, 15, 30);
@@ -20,7 +21,7 @@ function check(
   return checkLimits(page, DEFAULT_RULES, nowMs, async (reference) => {
     const state = states[Number(reference)];
     if (state === 'away') throw new RailkvError('NO_LEADER', 'nobody leads');
-    return state === 'gone' ? undefined : ({ reference, state } as Order);
+    return state === 'gone' ? undefined : ({ reference, state, createdMs: placedMs } as Order);
   });
 }
 
@@ -54,7 +55,7 @@ describe('a buyer', () => {
         async (reference) =>
           (reference === 'old'
             ? { reference, state: 'cancelled', correctedBy: 'new' }
-            : { reference, state }) as Order,
+            : { reference, state, createdMs: NOW }) as unknown as Order,
       );
     await expect(checkWith('held')).rejects.toMatchObject({
       metadata: { limit: 'unpaid', reference: 'new' },
@@ -75,4 +76,19 @@ describe('a buyer', () => {
     await expect(check(three)).rejects.toThrow('order again tomorrow');
     await expect(check(three, NOW - HOUR, NOW + HOUR)).resolves.toBeDefined();
   });
+});
+
+it('counts an order on the day on which it expired, and not on that of its purchase', async () => {
+  const rules = { ...DEFAULT_RULES, droppedADay: 2 };
+  const changes = [{ kind: 'expired', atMs: NOW + HOUR }];
+  const read = async (reference: string) => ({ reference, state: 'expired', changes }) as unknown as Order;
+  const pageOf = (...references: string[]): Page => {
+    const orders = references.map((reference) => ({ reference, placedMs: NOW }));
+    return { full: 0, deleted: 0, free: [], open: [], droppedMs: [], orders };
+  };
+  const first = await checkLimits(pageOf('a'), rules, NOW + 2 * HOUR, read);
+  const both = { ...first, orders: [...first.orders, ...pageOf('b').orders] };
+  await expect(checkLimits(both, rules, NOW + 24 * HOUR, read)).rejects.toThrow('2 orders were cancelled');
+  const { orders } = await checkLimits(both, rules, NOW + 25 * HOUR, read);
+  expect(orders.map(({ end }) => end)).toEqual(['dropped', 'dropped']);
 });

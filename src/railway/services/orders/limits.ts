@@ -7,8 +7,8 @@ import type { Page } from './buyer-orders.js';
 import type { ListedOrder } from './list-page.js';
 import { type ReadOrder, standingOf } from './order-standing.js';
 
-/** An older order cannot still be awaiting payment, because a hold lasts at most 24 hours. */
-const UNPAID_MS_MAX = 25 * 3_600_000;
+/** A hold lasts at most 24 hours, and then counts until the end of that day. */
+const COUNTED_MS_MAX = 50 * 3_600_000;
 
 /**
  * Checks the limits, reading each order on the page whose outcome is not cached yet. An order that cannot be read now is not
@@ -19,21 +19,28 @@ const UNPAID_MS_MAX = 25 * 3_600_000;
  */
 export async function checkLimits(
   page: Page,
-  rules: Rules,
+  rules: Rules & { readonly timezone: string },
   nowMs: number,
   read: ReadOrder,
   waits = false,
 ): Promise<Page> {
   const isOpen = ({ end, placedMs, waitUntilMs = 0 }: ListedOrder): boolean =>
-    end === undefined && nowMs <= Math.max(placedMs + UNPAID_MS_MAX, waitUntilMs);
+    end === undefined && nowMs <= Math.max(placedMs, waitUntilMs) + COUNTED_MS_MAX;
   /** The references of the buyer's requests on the waitlist, and of the unpaid orders. */
   const waiters: string[] = [];
   const unpaid: string[] = [];
+  const isToday = (ms: number): boolean => dateIn(rules.timezone, ms) === dateIn(rules.timezone, nowMs);
+  let droppedOvernight = 0;
   /** Counts an order that is still held, and returns any other with its outcome. */
   const count = async <T extends ListedOrder>(listed: T): Promise<T> => {
     if (!isOpen(listed)) return listed;
     const standing = await standingOf(listed.reference, page, read).catch(ignoreUnreadable);
     if (standing === undefined) return listed;
+    // The list counts an outcome on the day of the order, so it does not cache one that counts on a later day.
+    if (standing.kind === 'dropped' && isToday(standing.atMs) && !isToday(listed.placedMs)) {
+      droppedOvernight += 1;
+      return listed;
+    }
     if (standing.kind !== 'held') return { ...listed, end: standing.kind };
     if (standing.isWaiting) waiters.push(listed.reference);
     if (standing.isUnpaid) unpaid.push(standing.reference);
@@ -57,9 +64,8 @@ export async function checkLimits(
       `${waiters.length} requests are on the waitlist, which is the limit for one buyer: cancel one, such as ${waiter}`,
       { metadata: { limit: 'waiting', reference: waiter } },
     );
-  const isToday = (ms: number): boolean => dateIn(rules.timezone, ms) === dateIn(rules.timezone, nowMs);
   const droppedMs = [...page.droppedMs, ...droppedTimes(archived)].filter(isToday);
-  const dropped = droppedMs.length + droppedTimes(orders).filter(isToday).length;
+  const dropped = droppedOvernight + droppedMs.length + droppedTimes(orders).filter(isToday).length;
   if (dropped >= rules.droppedADay)
     throw new RailkvError(
       'ORDER_LIMIT',

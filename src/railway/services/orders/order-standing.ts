@@ -17,7 +17,7 @@ export type Standing =
       readonly isWaiting: boolean;
     }
   /** The buyer has cancelled the order or has let it expire, which counts against the daily limit. */
-  | { readonly kind: 'dropped' }
+  | { readonly kind: 'dropped'; readonly atMs: number }
   /** The order counts against no limit, because it was sold, was replaced, or ended through no fault of the buyer. */
   | { readonly kind: 'exempt' };
 
@@ -29,7 +29,11 @@ export async function standingOf(listed: string, page: Page, read: ReadOrder): P
   if (state === 'held')
     return { kind: 'held', reference, isUnpaid: !isPrepaid(order), isWaiting: waiting !== undefined };
   if (state !== 'expired' && state !== 'cancelled') return { kind: 'exempt' };
-  return { kind: isPrepaid(order) || (await wasEndedByRailway(order, read)) ? 'exempt' : 'dropped' };
+  if (isPrepaid(order) || (await wasEndedByRailway(order, read))) return { kind: 'exempt' };
+  return {
+    kind: 'dropped',
+    atMs: order.changes?.findLast(({ kind }) => kind === state)?.atMs ?? order.createdMs,
+  };
 }
 
 /**

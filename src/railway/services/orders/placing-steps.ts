@@ -18,7 +18,7 @@ import { presentStops } from '../../../rules/trains/added-stops.js';
 import { findOrder, ifPresent } from '../../sales/booking/read.js';
 import { hasReason } from '../../sales/public-error.js';
 import { sum } from '../../sales/rules/refund-quote.js';
-import type { Rooms } from '../rooms/rooms.js';
+import type { DatedRun, Rooms } from '../rooms/rooms.js';
 import type { Turn } from '../rooms/turn.js';
 import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, entryOf, type OrderToList, ordersOf, type Page } from './buyer-orders.js';
@@ -42,7 +42,7 @@ export interface PlacingParts {
   readonly payments: ChecksPrices;
   readonly listed: BuyerOrders;
   readonly soldOut: SoldOutJourneys;
-  readonly rooms: Pick<Rooms, 'covers' | 'admit' | 'watchOrder' | 'refresh'>;
+  readonly rooms: Pick<Rooms, 'covers' | 'dependsOnDeparture' | 'admit' | 'watchOrder' | 'refresh'>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -101,7 +101,7 @@ export class PlacingSteps {
     request: pb.PlaceRequest.$Properties,
   ): Promise<Turn | undefined> {
     const { rooms, soldOut: known } = this.parts;
-    if (rooms.covers(intent.plan.run)) return await rooms.admit(caller, buyer, journeyOf(intent), request);
+    if (rooms.covers(intent.plan)) return await rooms.admit(caller, buyer, journeyOf(intent), request);
     // A change may keep its seats on a train that is sold out.
     if (
       !intent.waits &&
@@ -193,7 +193,10 @@ export class PlacingSteps {
     const plan = await this.parts.plans.of(
       { line: run.line ?? '', train: run.train ?? '', date: run.date ?? '' },
       call,
-      (cached) => !isTimed && allowsPurchase(cached, purchase, this.parts.clock.wallMs(), rules),
+      (cached) =>
+        !isTimed &&
+        !this.parts.rooms.dependsOnDeparture(cached.run) &&
+        allowsPurchase(cached, purchase, this.parts.clock.wallMs(), rules),
     );
     // A retry must find its order even if the run has gained a stop since the first attempt.
     const [fromStop, toStop] = presentStops(
@@ -244,7 +247,7 @@ export class PlacingSteps {
     const soon = { ...call, timeoutMs: OTHER_ORDERS_READ_MS };
     return await checkLimits(
       page,
-      rules,
+      { ...rules, timezone: rules.timezone ?? intent.plan.timezone },
       this.parts.clock.wallMs(),
       async (each) => (each === replaced?.reference ? undefined : await this.find(each, buyer, soon)),
       intent.waits,
@@ -387,8 +390,9 @@ const passengerFrom = ({ passengerId, preference, seat, kind }: pb.Passenger.$Pr
   ...(kind && { kind }),
 });
 
-export const journeyOf = (intent: OrderIntent): Journey => ({
+export const journeyOf = (intent: OrderIntent): Journey & DatedRun => ({
   run: intent.plan.run,
+  departureDay: intent.plan.departureDay,
   class: intent.class,
   fromStop: intent.from.stop,
   toStop: intent.to.stop,

@@ -57,7 +57,7 @@ export class Placing {
       tariff,
       call,
     );
-    if (!rooms.covers(intent.plan.run)) return await this.#place(buyer, intent, tariff, call);
+    if (!rooms.covers(intent.plan)) return await this.#place(buyer, intent, tariff, call);
     let turn: Turn | undefined;
     try {
       turn = await rooms.admit(caller, buyer, journeyOf(intent), request);

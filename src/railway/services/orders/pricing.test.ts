@@ -65,15 +65,6 @@ function startWatch(isSample: boolean, dates = ['2030-01-01']) {
   return { tickets, schedules, clock, watch, warn };
 }
 
-it('the periodic check warns once if the daily limits have the default time zone, and the trains another', async () => {
-  const { clock, watch, warn } = startWatch(false);
-  await clock.advance(20_000);
-  expect(warn.mock.calls.filter(([, message]) => message.includes('time zone'))).toMatchObject([
-    [{ timezone: 'Asia/Shanghai', trains: 'UTC' }, expect.anything()],
-  ]);
-  await watch.stop();
-});
-
 it('the periodic check reads one run of a schedule, and none while the timetable is unchanged', async () => {
   const dates = ['2030-01-01', '2030-01-02'];
   const { tickets, clock, watch } = startWatch(false, dates);

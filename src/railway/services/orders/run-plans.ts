@@ -8,6 +8,7 @@ import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../../clie
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import { departureDayOf } from '../../../rules/orders/rooms.js';
 import type { AddsStops } from '../../../rules/trains/added-stops.js';
 import type { FareStop } from '../../fares/fare-table.js';
 import { type Rules, timeToPayMs } from '../../sales/rules/rules.js';
@@ -35,6 +36,9 @@ export interface Plan {
   readonly amendments?: readonly AddsStops[] | undefined;
   readonly stops: readonly PlannedStop[];
   readonly classes: readonly string[];
+  readonly timezone: string;
+  /** The local date of the first departure. */
+  readonly departureDay: string;
 }
 
 export class RunPlans {
@@ -90,8 +94,11 @@ const planOf = ({
   sale,
   delays,
   amendments,
+  timezone,
 }: RunDetail): Plan => ({
   run,
+  timezone,
+  departureDay: departureDayOf(dayStartMs, timezone, stops[0]!),
   version: planVersion,
   amendments,
   stops: stops.map(({ station, name, arrivalS, departureS }, stop) => ({

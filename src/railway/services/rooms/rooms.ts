@@ -14,7 +14,7 @@ import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { RESELLERS } from '../../../proto/roles.js';
 import { roomFromWire } from '../../../rules/orders/room-pass.js';
-import { type RoomSettings, roomOfRun } from '../../../rules/orders/rooms.js';
+import { dependsOnDeparture, type RoomSettings, roomOfRun } from '../../../rules/orders/rooms.js';
 import type { Fault, HasFaults, HasMetrics, MetricSample, RoomsService, Worker } from '../services.js';
 import { SharedCall } from '../shared-call.js';
 import { LoadWatch } from './load-watch.js';
@@ -49,6 +49,12 @@ const OVERLOAD_TEXTS: Readonly<Partial<Record<Overload, readonly [cause: string,
 export interface RoomsStore extends ClaimStore {
   readonly kv: QueueKv;
   readonly rooms: Pick<RoomsApi, 'settings'>;
+}
+
+/** A run, with the local date of its first departure. */
+export interface DatedRun {
+  readonly run: RunKey;
+  readonly departureDay: string;
 }
 
 export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
@@ -122,8 +128,13 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   }
 
   /** Whether an order for this run must go through `admit`. */
-  covers(run: RunKey): boolean {
-    return this.#queueOf(run) !== undefined;
+  covers(plan: DatedRun): boolean {
+    return this.#queueOf(plan) !== undefined;
+  }
+
+  /** Whether an amendment could move the run into a room or out of it, so that an old copy of its plan will not do. */
+  dependsOnDeparture(run: RunKey): boolean {
+    return dependsOnDeparture(this.#known.rooms, run, this.env.clock.wallMs());
   }
 
   /**
@@ -135,11 +146,11 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   async admit(
     caller: Caller,
     buyer: string,
-    wanted: WantedSeats,
+    { departureDay, ...wanted }: WantedSeats & DatedRun,
     { pass, passes, knowsRooms }: Pick<pb.PlaceRequest.$Properties, 'pass' | 'passes' | 'knowsRooms'>,
   ): Promise<Turn | undefined> {
     if (this.#isStale) await this.refresh();
-    const queue = this.#queueOf(wanted.run);
+    const queue = this.#queueOf({ run: wanted.run, departureDay });
     if (queue === undefined) return undefined;
     checkSeller(caller, queue.settings);
     const { id, endsMs, paused } = queue.settings;
@@ -235,9 +246,9 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
     return [...this.#queues.values()].filter(({ settings }) => nowMs < settings.endsMs);
   }
 
-  #queueOf(run: RunKey): RoomQueue | undefined {
+  #queueOf({ run, departureDay }: DatedRun): RoomQueue | undefined {
     if (this.#queues.size === 0) return undefined;
-    const room = roomOfRun(this.#known.rooms, run, this.env.clock.wallMs());
+    const room = roomOfRun(this.#known.rooms, run, this.env.clock.wallMs(), () => departureDay);
     return room && this.#queues.get(prefixOf(room));
   }
 

@@ -163,12 +163,9 @@ describe('an import with a waiting room', () => {
     expect(room.addedRuns).toEqual([run]);
   });
 
-  it('publishes a run that the room cannot add only if its service date has a room', async () => {
-    const { events, printed } = await eventsOf([roomOn('2026-12-02')], { refuses: true });
-    expect(events).toBe('publish evening');
-    expect(printed).toMatch(/refused 1: .*needs a room for its own service date.*too many runs/);
-    const withOwnRoom = await eventsOf([roomOn('2026-12-02'), roomOn('2026-12-01')], { refuses: true });
-    expect(withOwnRoom.events).toBe('publish evening, publish night');
+  it('publishes a run that the room cannot list, because the room covers it anyway', async () => {
+    const { events } = await eventsOf([roomOn('2026-12-02')], { refuses: true });
+    expect(events).toBe('publish evening, publish night');
   });
 });
 

@@ -30,7 +30,7 @@ import { publishedNumbers } from '../match/similarity.js';
 import { compareRun, type Verdict } from './plan-difference.js';
 import { PublishWindow, RUNS_IN_FLIGHT_MAX } from './publish-window.js';
 import { hasSameSchedule, nameOf } from './published-runs.js';
-import { type Coverage, coverRuns, departuresOf } from './room-cover.js';
+import { coverRuns, departuresOf } from './room-cover.js';
 import { servedUntilOf } from './served-until.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
@@ -82,7 +82,6 @@ class Publication {
   #open = 0;
   /** The message of the most recent transient error. */
   #lastFailure = '';
-  #withoutRoom: Coverage['withoutRoom'] = new Map();
 
   constructor(options: PublishOptions) {
     this.#options = options;
@@ -163,11 +162,10 @@ class Publication {
   async #coverRuns(feed: MatchedFeed): Promise<void> {
     const { client, nowMs, isDryRun } = this.#options;
     if (isDryRun === true || this.#tally.left > 0) return;
-    const { added, withoutRoom } = await coverRuns(client, departuresOf(feed, nowMs()), nowMs(), (work) =>
+    const added = await coverRuns(client, departuresOf(feed, nowMs()), nowMs(), (work) =>
       this.#withRetries(work),
     );
     this.#tally.addedToRooms.push(...added);
-    this.#withoutRoom = withoutRoom;
   }
 
   /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
@@ -240,9 +238,6 @@ class Publication {
       this.#tally.left += 1;
       return;
     }
-    const refusal = this.#withoutRoom.get(nameOf(plan.run));
-    if (refusal !== undefined)
-      return countRefused(this.#tally, refusal.reason, refusal.message, nameOf(plan.run));
     // A run is published at most once anyway, so the id needs no record that lasts for 24 hours.
     const options = { requestId: publicationId(plan, attempt), soleAttempt: true };
     try {

@@ -1,4 +1,4 @@
-/** Adds the runs of a timetable to the waiting room of the day on which they leave, if they have another service date. */
+/** Adds the runs of a timetable to the waiting room of the day on which they leave, if they have another service date. The room covers them anyway, but a search that shows only a later stop of the run could not tell. */
 import { type RailkvClient, RailkvError, type RunKey, type RunPlan } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 import { hasAddedRun, roomOfRun } from '../../../rules/orders/rooms.js';
@@ -14,10 +14,9 @@ interface Departure {
   readonly day: string;
 }
 
-export interface Coverage {
-  readonly added: { readonly room: string; readonly run: RunKey }[];
-  /** The refusal for each run, by its name, that would be sold without any queue. */
-  readonly withoutRoom: Map<string, { readonly reason: string; readonly message: string }>;
+interface AddedRun {
+  readonly room: string;
+  readonly run: RunKey;
 }
 
 /**
@@ -29,11 +28,11 @@ export async function coverRuns(
   departures: Iterable<Departure>,
   nowMs: number,
   retry: Retry = (work) => work(),
-): Promise<Coverage> {
-  const coverage: Coverage = { added: [], withoutRoom: new Map() };
+): Promise<AddedRun[]> {
+  const added: AddedRun[] = [];
   const rooms = (await retry(() => client.rooms.settings())).rooms.filter(({ endsMs }) => nowMs < endsMs);
-  if (rooms.length === 0) return coverage;
-  const missed: Coverage['added'] = [];
+  if (rooms.length === 0) return added;
+  const missed: AddedRun[] = [];
   for (const { run, day } of departures) {
     const room = day === run.date ? undefined : roomOfRun(rooms, { line: run.line, date: day }, nowMs);
     if (room !== undefined && !rooms.some((each) => hasAddedRun(each, run)))
@@ -44,18 +43,13 @@ export async function coverRuns(
     const runs = additions.map(({ run }) => run);
     try {
       await retry(() => client.rooms.cover(room, runs));
-      coverage.added.push(...additions);
+      added.push(...additions);
     } catch (error) {
       if (!(error instanceof RailkvError) || error.retry !== 'never' || error.reason === 'DEADLINE_EXCEEDED')
         throw error;
-      if (error.reason === 'ROOM_NOT_FOUND') continue;
-      const message = `the run leaves on the date of waiting room ${room}, and needs a room for its own service date, because it cannot be added: ${error.message}`;
-      for (const run of runs)
-        if (roomOfRun(rooms, run, nowMs) === undefined)
-          coverage.withoutRoom.set(nameOf(run), { reason: error.reason, message });
     }
   }
-  return coverage;
+  return added;
 }
 
 export const plannedDayOf = ({ stops: [first], timezone, dayStartMs }: RunPlan): string =>

@@ -45,8 +45,8 @@ export function registerProblemMetrics(poller: ClusterPoller, registry: Registry
     });
   fromAvailability(
     'railkv_passengers_can_buy',
-    'The first line of railkv status: 1 if passengers can buy, 0.5 if only in part, and 0 if not',
-    ({ canBuy }) => ({ yes: 1, partly: 0.5, no: 0 })[canBuy],
+    'The first line of railkv status: 1 if passengers can buy, 0.5 if only in part or if that is unknown, and 0 if not',
+    ({ canBuy }) => ({ yes: 1, partly: 0.5, unknown: 0.5, no: 0 })[canBuy],
   );
   fromAvailability(
     'railkv_single_points_of_failure',

@@ -11,6 +11,7 @@ import {
 } from '../../../client/index.js';
 import { matchStations } from '../../../client/tickets/search.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
+import { departureDayOf } from '../../../rules/orders/rooms.js';
 import { tripOfOfferId } from '../../sales/ids.js';
 import { transferMs } from '../../sales/rules/transfer-rules.js';
 import type { NoTrains } from '../../sales/search/no-trains.js';
@@ -171,7 +172,12 @@ export class Catalogue {
   /** True if the offer's waiting room has reached the place of the pass. Only the order service can check its signature. */
   looksAdmitted(offerId: string, pass: string): boolean {
     const { rooms, wallMs } = this.view.present;
-    const room = roomOfRun(rooms, tripOfOfferId(offerId).run, wallMs);
+    const { run } = tripOfOfferId(offerId);
+    const room = roomOfRun(rooms, run, wallMs, () => {
+      const live = this.view.find(run);
+      const schedule = live?.pattern.schedule;
+      return live && schedule && departureDayOf(live.state.dayStartMs, schedule.timezone, schedule.stops[0]!);
+    });
     return room !== undefined && passStanding(room, pass, wallMs).state === 'admitted';
   }
 

@@ -2,6 +2,7 @@
 
 import { type Room, roomOfRun } from '../../../client/index.js';
 import { mapPacked } from '../../../client/itineraries/map-packed.js';
+import { departureDayOf } from '../../../rules/orders/rooms.js';
 import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { offerIdOf } from '../../sales/ids.js';
 import { type PricedOffer, pricedClass, saleStateOf } from '../../sales/search/search.js';
@@ -82,7 +83,10 @@ export function offerWithoutId(
   }
   if (suspension !== undefined) offer.suspension = suspension;
   if (planVersion > 0) offer.planVersion = planVersion;
-  const room = roomOfRun(rooms, run, wallMs);
+  const room =
+    rooms.length === 0
+      ? undefined
+      : roomOfRun(rooms, run, wallMs, () => departureDayOf(dayStartMs, timezone, stops[0]!));
   if (room !== undefined) offer.room = room;
   offer.sale = saleStateOf(offer, wallMs);
   return offer;

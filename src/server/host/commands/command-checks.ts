@@ -23,6 +23,7 @@ import { lossOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { respondingVoters } from '../replica/responding-voters.js';
 import { siblingRoutes } from '../replica/siblings.js';
+import { departureDayIn, type RunReplica } from './departure-day.js';
 import { checkLostTicket } from './lost-ticket.js';
 import { PaymentChecks, type PaymentNode } from './payment-checks.js';
 import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
@@ -195,12 +196,13 @@ export class CommandChecks {
    * @throws RailkvError NO_LEADER if the node does not know the waiting rooms or the stop of sales yet, or as `checkLostTicket`
    */
   purchaseBlocker(
-    { meta }: HostedReplica,
+    replica: RunReplica,
     notes: boolean,
     role: CallerRole,
     routed: pb.Routed.$Properties | null | undefined,
     command: pb.Command.$Properties,
   ): RailkvError | undefined {
+    const { meta } = replica;
     const { purchase, confirm } = command;
     if (routed?.lostTicket) {
       checkLostTicket(role, routed, command);
@@ -216,7 +218,9 @@ export class CommandChecks {
     const tooOld =
       usesLinks(purchase) && this.#oldServiceBlocker(LEVEL_OF.links, 'linked and waiting orders');
     if (tooOld) return tooOld;
-    return passengerIdRefusal(purchase.passengers) ?? this.#roomBlocker(role, routed?.room ?? 0, purchase);
+    return (
+      passengerIdRefusal(purchase.passengers) ?? this.#roomBlocker(replica, role, routed?.room ?? 0, purchase)
+    );
   }
 
   /** Returns the refusal of a sale or a new payment after a restore or a recovery, whose lost sales may have the same seats. */
@@ -242,17 +246,21 @@ export class CommandChecks {
    * @param admittedBy the serial number of the room that admitted the buyer according to the request, or 0 if it names none
    */
   #roomBlocker(
+    replica: RunReplica,
     role: CallerRole,
     admittedBy: number,
     { run, fares }: pb.Purchase.$Properties,
   ): RailkvError | undefined {
     const { rooms } = this.node.view;
     if (rooms.length === 0) return undefined;
-    const room = roomOfRun(rooms, run ?? {}, this.node.env.clock.wallMs());
+    const isFromService = (fares ?? []).length > 0;
+    const room = roomOfRun(rooms, run ?? {}, this.node.env.clock.wallMs(), () =>
+      departureDayIn(replica, run ?? {}, isFromService),
+    );
     if (room === undefined || (admittedBy === room.serial && mayAdmitToRoom(role))) return undefined;
     const sold = `this run is sold only through waiting room ${room.id}`;
     const details = { metadata: { room: room.id } };
-    return (fares ?? []).length > 0
+    return isFromService
       ? new RailkvError(
           'VERSION_TOO_OLD',
           `${sold}, which this order service does not know: upgrade it`,
