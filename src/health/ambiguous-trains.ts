@@ -1,4 +1,4 @@
-/** Reports the trains that an import did not publish, because they may already be on sale, and those that it could not amend. */
+/** Reports the trains that an import did not publish, because they may already be on sale, those that share their seats, and those that it could not amend. */
 import { type CallOptions, type RailkvClient, RailkvError } from '../client/index.js';
 import {
   AMBIGUOUS_KEYS,
@@ -7,6 +7,7 @@ import {
   type RecordKeys,
   readAmbiguous,
 } from '../rules/trains/ambiguous-trains.js';
+import { SEPARATE_COACHES } from '../rules/trains/shared-seats.js';
 import { plural } from '../text/format.js';
 import { dateIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';
@@ -39,6 +40,16 @@ export function ambiguousProblems(records: readonly AmbiguousTrains[] = []): Pro
     subject: 'timetable',
     message: `${plural(count, 'run')} of the feed ${count === 1 ? 'is' : 'are'} not published, because the match with the published trains is ambiguous. For example, ${example}`,
     next: `list them with railkv timetable import FEED --from today --days N --amend --dry-run; then, ${RESOLVE_AMBIGUITY}`,
+  }));
+}
+
+export function sharedSeatProblems(records: readonly AmbiguousTrains[] = []): Problem[] {
+  const count = records.reduce((sum, each) => sum + each.count, 0);
+  return records.slice(0, 1).map(({ example }) => ({
+    kind: 'shared-seats',
+    subject: 'timetable',
+    message: `${plural(count, 'run')} of the feed ${count === 1 ? 'has' : 'have'} the same coaches as another portion of the train. For example, ${example}`,
+    next: `list them with railkv timetable import FEED --from today --days N --amend --dry-run; then, ${SEPARATE_COACHES}`,
   }));
 }
 

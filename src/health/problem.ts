@@ -65,6 +65,7 @@ export const PROBLEM_KINDS = [
   'room-misses-opening',
   'room-after-departure',
   'ambiguous-trains',
+  'shared-seats',
   'runs-unamended',
   'run-suspended',
   'suspension-overdue',

@@ -2,10 +2,15 @@
 
 import { type Line, type RailkvClient, RailkvError, type RunSummary } from '../client/index.js';
 import { LEVEL_OF } from '../proto/versions.js';
-import { type AmbiguousTrains, UNAMENDED_KEYS } from '../rules/trains/ambiguous-trains.js';
+import { type AmbiguousTrains, SHARED_SEATS_KEYS, UNAMENDED_KEYS } from '../rules/trains/ambiguous-trains.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
-import { ambiguousProblems, findAmbiguous, unamendedProblems } from './ambiguous-trains.js';
+import {
+  ambiguousProblems,
+  findAmbiguous,
+  sharedSeatProblems,
+  unamendedProblems,
+} from './ambiguous-trains.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view.js';
 import { serviceCredentialProblems } from './credentials.js';
 import { findJobs, type JobView, jobProblems, missingProcesses, unstartedBackup } from './jobs.js';
@@ -43,6 +48,8 @@ export interface SalesView extends OutboxView {
   readonly ambiguous?: readonly AmbiguousTrains[];
   /** The runs that imports could not amend. */
   readonly unamended?: readonly AmbiguousTrains[];
+  /** The runs that have the same coaches as another portion of their train. */
+  readonly sharedSeats?: readonly AmbiguousTrains[];
   /** The runs with an unconfirmed cancellation. */
   readonly suspended?: readonly RunSummary[];
   /** The notes about waiting rooms that do not fit the timetable. */
@@ -96,10 +103,11 @@ export async function viewSales(
         : undefined;
     const ambiguous = await findAmbiguous(client, nowMs, call);
     const unamended = await findAmbiguous(client, nowMs, call, UNAMENDED_KEYS);
+    const sharedSeats = await findAmbiguous(client, nowMs, call, SHARED_SEATS_KEYS);
     const settings =
       view.cluster.sales === 'paid' ? await unlessFailed(() => client.rooms.settings(call)) : undefined;
     const roomNotes = settings === undefined ? [] : await roomCheck.notes(client, settings.rooms, timetable);
-    known = { ...known, emptyDates, roomNotes, ambiguous, unamended };
+    known = { ...known, emptyDates, roomNotes, ambiguous, unamended, sharedSeats };
     // A failure of this listing is reported, because it may hide passengers who wait for a refund.
     const maySuspend = view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= LEVEL_OF.corrections);
     const suspended = maySuspend ? await findSuspended(client, lines, call) : [];
@@ -131,6 +139,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...(view.roomNotes ?? []),
   ...ambiguousProblems(view.ambiguous),
   ...unamendedProblems(view.unamended),
+  ...sharedSeatProblems(view.sharedSeats),
   ...suspensionProblems(view.suspended ?? [], clusterTimeMs(view)),
 ];
 

@@ -329,6 +329,7 @@ export const LEVEL_OF = {
   waitlistPause: 32,
   passengerSecret: 32,
   replacedRooms: 32,
+  runSources: 32,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

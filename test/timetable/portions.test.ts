@@ -1,14 +1,19 @@
 /** Tests that an import sells each seat once if a feed lists a train in several trips, or changes it beyond recognition. */
 import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { renderTally } from '../../src/cli/commands/timetable/import-report.js';
 import { renderFindings } from '../../src/cli/commands/timetable/round-report.js';
 import { runWith } from '../../src/cli/testing/fakes.js';
+import { findAmbiguous, sharedSeatProblems } from '../../src/health/ambiguous-trains.js';
 import { findSharedSeats } from '../../src/health/doctor/shared-seats.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
+import { previewChanges } from '../../src/railway/timetable/amend/run-changes.js';
 import { TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
 import { parseLayouts } from '../../src/railway/timetable/layout/layout-file.js';
 import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
+import type { Tally } from '../../src/railway/timetable/publish/tally.js';
 import { DEFAULTS, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
+import { SHARED_SEATS_KEYS } from '../../src/rules/trains/ambiguous-trains.js';
 import { filesOf, planOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
 const [FIRST, SECOND, THIRD] = ['2026-12-01', '2026-12-02', '2026-12-03'];
@@ -206,6 +211,9 @@ describe('trips of one train', () => {
       clock: { nowMs: () => DEFAULTS.nowMs, wait: async () => undefined },
     }).round();
     expect(round.tally.published).toBe(14);
+    expect(
+      sharedSeatProblems(await findAmbiguous(railway.client, DEFAULTS.nowMs, {}, SHARED_SEATS_KEYS)),
+    ).toMatchObject([{ kind: 'shared-seats', message: expect.stringContaining('7 runs') }]);
     expect(renderFindings(round)).toMatch(
       /Not on sale: from Stop A, Stop B to Stop E[\s\S]*its own coach numbers/,
     );
@@ -238,6 +246,48 @@ describe('a decision', () => {
       { decisions: new Map([['101', '103']]) },
     );
     expect(tally).toMatchObject({ alreadyThere: 2, differing: [], cancelled: [] });
+  });
+});
+
+describe('a feed', () => {
+  const REGULAR = [
+    trip('t', 'A 480, B 540'),
+    trip('u', 'A 600, B 660', '103'),
+    trip('v', 'A 700, B 760', '105'),
+  ];
+  const EXTRA = { trips: [trip('x', 'A 1200, B 1260', '901')] };
+  const cancelling = async (railway: RailwayInMemory, tally: Tally): Promise<string[]> => {
+    const { changes, skipped } = await previewChanges(railway.client, tally, DEFAULTS.nowMs);
+    return [...changes.map(({ run }) => run.train), ...skipped.map(({ run }) => `not ${run.train}`)];
+  };
+
+  it.each([
+    ['--supplement', { isWhole: false }, ['105']],
+    ['--source', { source: 'extra' }, ['105']],
+    ['neither option', {}, ['105', 'not 901']],
+  ])('cancels its own runs, but no extra train that was imported with %s', async (_, options, expected) => {
+    const railway = await railwayWith(REGULAR);
+    await railway.import(EXTRA, options);
+    const tally = await railway.import({ trips: REGULAR.slice(0, 2) });
+    expect(await cancelling(railway, tally)).toEqual(expected);
+    expect(renderTally(tally)).toContain(`main 901 ${FIRST}`);
+  });
+
+  it('cancels a run without a source only once it adopts such runs', async () => {
+    const railway = await railwayWith(REGULAR);
+    for (const [name, { source, ...plan }] of railway.runs) railway.runs.set(name, plan);
+    const shorter = { trips: REGULAR.slice(0, 2) };
+    expect(await cancelling(railway, await railway.import(shorter))).toEqual(['not 105']);
+    expect(await cancelling(railway, await railway.import(shorter, { adopts: true }))).toEqual(['105']);
+  });
+
+  it('does not amend an extra train into a new train of its own', async () => {
+    const railway = await railwayWith(REGULAR);
+    await railway.import(EXTRA, { isWhole: false });
+    expect(await railway.import({ trips: [...REGULAR, trip('w', 'A 1205, B 1265', '107')] })).toMatchObject({
+      differing: [],
+      ambiguous: [{ candidates: [{ train: '901' }] }],
+    });
   });
 });
 

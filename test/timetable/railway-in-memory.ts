@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import { each, fakeClient } from '../../src/cli/testing/fakes.js';
 import {
+  type AmendmentPreview,
   planHash,
   type RailkvClient,
   RailkvError,
@@ -81,9 +82,11 @@ export async function planOf(feed: Feed, options: Partial<TimetableOptions> = {}
   }
 }
 
+type StoredRun = RunPlan & { readonly cancelled?: true; readonly source?: string };
+
 export class RailwayInMemory {
   readonly catalogue = new Catalogue();
-  readonly runs = new Map<string, RunPlan & { readonly cancelled?: true }>();
+  readonly runs = new Map<string, StoredRun>();
   readonly keys = new Map<string, string>();
   readonly client: RailkvClient = fakeClient({
     tickets: {
@@ -102,6 +105,7 @@ export class RailwayInMemory {
         return {};
       },
       run: async (run) => ({ ...this.runs.get(nameOf(run)), open: true }) as RunDetail,
+      previewCancelRun: async () => ({ planVersion: 1 }) as AmendmentPreview,
       runs: (line, { date } = {}) =>
         each(
           [...this.runs.values()]
@@ -144,7 +148,8 @@ export class RailwayInMemory {
 
   /** Gives each differing run its new plan. */
   amend({ differing }: Tally): void {
-    for (const { run, plan } of differing) this.runs.set(nameOf(run), plan);
+    for (const { run, plan } of differing)
+      this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run)), ...plan });
   }
 
   cancel(runs: readonly RunKey[]): void {
@@ -165,7 +170,7 @@ export class RailwayInMemory {
   }
 }
 
-const summaryOf = (plan: RunPlan & { readonly cancelled?: true }): RunSummary => ({
+const summaryOf = (plan: StoredRun): RunSummary => ({
   run: plan.run,
   fromName: plan.stops[0]!.name,
   toName: plan.stops.at(-1)!.name,
@@ -173,5 +178,6 @@ const summaryOf = (plan: RunPlan & { readonly cancelled?: true }): RunSummary =>
   arrivalMs: plan.dayStartMs + 1_000 * plan.stops.at(-1)!.arrivalS,
   stops: plan.stops.length,
   planHash: planHash(plan),
+  ...(plan.source && { source: plan.source }),
   ...(plan.cancelled && { cancelled: true }),
 });

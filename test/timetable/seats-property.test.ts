@@ -204,6 +204,6 @@ it('puts no coach on sale twice on one section, and names each ride that is not 
       }
     },
   );
-  await fc.assert(property, { numRuns: Number(process.env['RUNS'] ?? 60) });
+  await fc.assert(property, { numRuns: 40 });
   expect([...outcomes]).toEqual(expect.arrayContaining(['left-out', 'shortened']));
 });

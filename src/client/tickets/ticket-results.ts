@@ -279,6 +279,7 @@ export function runSummaryFrom(run: pb.RunSummary): RunSummary {
     ...(run.fromTimezone && { fromTimezone: run.fromTimezone }),
     ...(run.toTimezone && { toTimezone: run.toTimezone }),
     ...(run.closedStops && { closedStops: run.closedStops }),
+    ...(run.source && { source: run.source }),
     ...(run.planHash && { planHash: run.planHash }),
     ...(run.publishedHash && { publishedHash: run.publishedHash }),
     ...(run.planVersion && { planVersion: run.planVersion }),
@@ -344,6 +345,7 @@ export function publishFrom({
   timezone,
   dayStartMs = startOfRunDay(run.date, timezone),
   sale,
+  source,
 }: NewRunPlan): pb.Publish.$Properties {
   return {
     run: runKeyFrom(run),
@@ -352,6 +354,7 @@ export function publishFrom({
     dayStartMs,
     timezone,
     ...(sale && { sale: saleTimesToWire(sale) }),
+    ...(source && { source }),
   };
 }
 

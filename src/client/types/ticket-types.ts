@@ -411,6 +411,8 @@ export interface NewRunPlan extends Omit<RunPlan, 'dayStartMs'> {
    * unless the clocks change that night. Any other value is rejected. A plan with an empty `timezone` may give the start of its date in any zone.
    */
   readonly dayStartMs?: number;
+  /** Who publishes the run, in at most 64 characters. A feed cancels only the runs of its own source. Stored from cluster level 32 on. */
+  readonly source?: string;
 }
 
 /** The seat counts of one class. Segment i lies between stops i and i + 1. On each segment, free + held + sold = published. */
@@ -499,6 +501,8 @@ export interface RunSummary {
   readonly planHash?: string;
   /** The result of `planHash` for the plan as it was published. Absent if the run has never been amended. */
   readonly publishedHash?: string;
+  /** The source with which the run was published. Absent if it had none, or was published below cluster level 32. */
+  readonly source?: string;
   /** The version of the run's plan. Absent if the run has never been amended. */
   readonly planVersion?: number;
   /** Present if the run is cancelled. */

@@ -111,6 +111,8 @@ export interface PlannedRun extends RunPlan {
   readonly alsoCalled?: readonly string[];
   /** The blocks and links of the train. Trains that have one in common are one vehicle, whatever their numbers. */
   readonly vehicles?: readonly string[];
+  /** The source that the run records when it is published. */
+  readonly source?: string;
 }
 
 /** A run with the identifiers by which a realtime feed refers to it. */

@@ -306,9 +306,9 @@ export class RunPlan {
     return this.stops[stop] ?? fail('a stop outside the run');
   }
 
-  /** Whether a Publish command without sale times is identical to the one that published the run, apart from its labels. */
+  /** Whether a Publish command without sale times is identical to the one that published the run, apart from its labels and its source. */
   sameAs(other: pb.Publish.$Properties): boolean {
-    const bytesOf = (plan: pb.Publish.$Properties): Uint8Array =>
+    const bytesOf = ({ source, ...plan }: pb.Publish.$Properties): Uint8Array =>
       pb.Publish.encode({
         ...plan,
         stops: (plan.stops ?? []).map(({ trainName, lineName, headsign, platform, ...stop }) => stop),

@@ -55,6 +55,8 @@ export function tallyJson(tally: Tally) {
     ...(tally.transfersLeftOut > 0 && { transfersLeftOut: tally.transfersLeftOut }),
     ...removedJson(tally.removed),
     cancelled: tally.cancelled.map((run) => ({ ...run })),
+    withoutSource: tally.withoutSource.map((run) => ({ ...run })),
+    ofOtherSources: [...tally.ofOtherSources],
     ambiguous: tally.ambiguous.map(({ run, candidates }) => ({
       run: { ...run },
       candidates: candidates.map((each) => ({ ...each })),
@@ -113,6 +115,7 @@ export function renderCounts(tally: Tally): string {
       : '',
     renderRemoved(tally.removed, 'removed'),
     tally.retired > 0 ? `${plural(tally.retired, 'run')} retired, and not published again\n` : '',
+    renderRuns('published by another source, and left unchanged', tally.ofOtherSources),
     renderRuns('cancelled or amended by staff, and left unchanged', tally.overridden),
     renderRuns('renumbered in the timetable, and still on sale under the published number', tally.renumbered),
     renderMatchesCancelled(tally),

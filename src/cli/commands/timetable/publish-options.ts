@@ -24,6 +24,14 @@ export const publishOptions = optionGroup((command: Command) =>
       "confirm that the feed's lines and stations are the cluster's existing ones under new names",
     )
     .option('--supplement', 'the feed only adds trains: do not report other trains on sale as cancelled')
+    .option(
+      '--source <name>',
+      'name of this feed, which its runs record: a feed cancels only its own runs (default: timetable, or supplement)',
+    )
+    .option(
+      '--adopt',
+      'confirm that the runs without a recorded source came from this feed, so that --amend may cancel them',
+    )
     .option('--opens-at <time>', 'local time of day at which the sale of a new date opens, such as 08:00')
     .option(
       '--opens-table <file>',
@@ -32,15 +40,22 @@ export const publishOptions = optionGroup((command: Command) =>
     .option('--closes-before <duration>', 'close the sale this long before the departure, such as 5m'),
 );
 
-/** @throws UsageError if --railway or --lines-per-group is invalid */
+/** @throws UsageError if --railway, --source or --lines-per-group is invalid */
 export function publishValues(flags: PublishFlags): PublishValues {
-  const { railway, lineBy, renamed, supplement } = flags;
+  const { railway, lineBy, renamed, supplement, source, adopt } = flags;
   if (railway !== undefined && !/^[\p{L}\p{N}_-]{1,16}$/u.test(railway))
     throw new UsageError(
       `'${railway}' is not a valid railway key`,
       'use 1 to 16 letters and digits, such as --railway harbour',
     );
+  if (source !== undefined && !/^[\p{L}\p{N}._-]{1,64}$/u.test(source))
+    throw new UsageError(
+      `'${source}' is not a valid source name`,
+      'use 1 to 64 letters and digits, such as --source night-trains',
+    );
   return {
+    source,
+    adopts: adopt === true,
     railway,
     lineBy,
     linesPerGroup: linesPerGroupOf(flags),

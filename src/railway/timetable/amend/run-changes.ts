@@ -23,6 +23,9 @@ const CALLS_IN_FLIGHT = 8;
 
 export const HAS_DEPARTED = 'it has departed';
 
+export const HAS_NO_SOURCE =
+  'the feed lacks it, but it has no recorded source and may be an extra train: pass --adopt if such runs came from this feed, or use railkv run cancel';
+
 export interface RunChange {
   readonly run: RunKey;
   /** Undefined if the run is to be cancelled. */
@@ -48,13 +51,15 @@ export interface RunChanges {
 /** Previews the changes that would make the cluster match the timetable. @throws RailkvError if the cluster does not respond */
 export async function previewChanges(
   client: RailkvClient,
-  { differing, cancelled }: Pick<Tally, 'differing' | 'cancelled'>,
+  { differing, cancelled, withoutSource }: Pick<Tally, 'differing' | 'cancelled' | 'withoutSource'>,
   nowMs: number,
 ): Promise<RunChanges> {
   const wanted = [...differing, ...cancelled.map((run) => ({ run, plan: undefined }))];
-  return await collect(wanted, ({ run, plan }) =>
-    plan === undefined ? previewCancellation(client, run) : previewAmendment(client, run, plan, nowMs),
-  );
+  const unknown = new Set(withoutSource.map(nameOf));
+  return await collect(wanted, async ({ run, plan }) => {
+    if (plan !== undefined) return await previewAmendment(client, run, plan, nowMs);
+    return unknown.has(nameOf(run)) ? HAS_NO_SOURCE : await previewCancellation(client, run);
+  });
 }
 
 async function previewCancellation({ tickets }: RailkvClient, run: RunKey): Promise<RunChange> {

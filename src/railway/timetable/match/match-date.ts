@@ -29,7 +29,7 @@ import { NEAR_S, publishedNumbers } from './similarity.js';
 
 const LAYOUTS_MAX = 16;
 
-export type DateOptions = Pick<DayOptions, 'isWhole' | 'decisions'>;
+export type DateOptions = Pick<DayOptions, 'isWhole' | 'decisions' | 'source'>;
 
 export interface Placement {
   readonly run: RunKey;

@@ -45,11 +45,16 @@ const TRANSFER_DAYS_KEPT = 7;
 export interface MatchOptions extends Partial<Pick<DateOptions, 'isWhole'>> {
   /** The operator's decisions: for the name of a train in the feed, the name of the published train, or undefined if it is new. */
   readonly decisions?: ReadonlyMap<string, string | undefined>;
+  /** The name that the feed's runs record as their source (--source). `sourceOf` has the default. */
+  readonly source?: string | undefined;
   /** The prefix of the railway's ids (--railway), if it has one. */
   readonly railway?: string | undefined;
   /** True if the user confirmed that the feed's lines and stations are the cluster's existing ones under new names (--renamed). */
   readonly isRenamed?: boolean;
 }
+
+export const sourceOf = ({ source, isWhole = true }: MatchOptions): string =>
+  source ?? (isWhole ? 'timetable' : 'supplement');
 
 export interface MatchedRun {
   /** The run with its published key and station codes. */
@@ -75,8 +80,10 @@ export interface MatchedFeed {
   readonly around: readonly RunSummary[];
   /** The runs that the feed's lines have on the feed's dates. */
   readonly published: readonly RunSummary[];
-  /** Those of `published` that the feed certainly does not have. Empty if the feed only adds trains. */
+  /** Those of `published` that the feed certainly does not have, and that have its source or none. Empty if the feed only adds trains. */
   readonly missing: readonly RunSummary[];
+  /** Those that it does not have, and that another source has published. */
+  readonly ofOtherSources: readonly RunSummary[];
   readonly ambiguous: readonly Ambiguity[];
   /** The portions with the same coaches. `separatePortions` finds them. */
   readonly shared: readonly SharedSeats[];
@@ -114,7 +121,7 @@ export async function matchFeed(
     own.lines,
     own.placements,
     wide,
-  ).result(own.present, own.matcher, options.isWhole ?? true);
+  ).result(own.present, own.matcher, options.isWhole ?? true, sourceOf(options));
 }
 
 interface PlanOptions extends MatchOptions {
@@ -152,7 +159,11 @@ async function matchPlan(
   );
   const matchWith = async (decided: Decisions): Promise<Pick<MatchedPlan, 'matcher' | 'placements'>> => {
     const around = [...present, ...neighbours];
-    const matcher = new DateMatcher(cluster, around, registered, lines, { isWhole, decisions: decided });
+    const matcher = new DateMatcher(cluster, around, registered, lines, {
+      isWhole,
+      decisions: decided,
+      source: sourceOf(options),
+    });
     return { matcher, placements: await matcher.match(plan) };
   };
   // A decision applies only where the match without it has a question. Elsewhere it would publish a train beside its own run.
@@ -251,7 +262,12 @@ class Rewriting {
     this.#selected = new Set([...selection.lines.map(({ line }) => line), ...selection.idleLines]);
   }
 
-  result(present: readonly RunSummary[], matcher: DateMatcher, isWhole: boolean): MatchedFeed {
+  result(
+    present: readonly RunSummary[],
+    matcher: DateMatcher,
+    isWhole: boolean,
+    source: string,
+  ): MatchedFeed {
     const own = [...this.lines.owners].filter(([, owners]) =>
       owners.some((line) => this.#selected.has(line)),
     );
@@ -259,6 +275,9 @@ class Rewriting {
     const published = present.filter(({ run }) => ownIds.has(run.line));
     const runs = (): IterableIterator<MatchedRun> => this.#runs();
     const trips = (): IterableIterator<{ trip: PlannedTrip }> => this.#trips();
+    const lacking = isWhole
+      ? published.filter((run) => !matcher.accountsFor(run) && !this.plan.leavesOut(run))
+      : [];
     const lines = this.#registrations();
     const timetable: TimetablePlan = {
       ...this.selection,
@@ -279,9 +298,8 @@ class Rewriting {
       allRuns: () => this.#runs(true),
       around: matcher.present,
       published,
-      missing: isWhole
-        ? published.filter((run) => !matcher.accountsFor(run) && !this.plan.leavesOut(run))
-        : [],
+      missing: lacking.filter((run) => (run.source ?? source) === source),
+      ofOtherSources: lacking.filter((run) => (run.source ?? source) !== source),
       ambiguous: matcher.ambiguous.filter(({ feedLine }) => this.#selected.has(feedLine)),
       shared: [],
       lineIds: new Set([...ownIds, ...this.#selected]),

@@ -55,6 +55,8 @@ export interface DayOptions {
   /** False if the feed only adds trains. A run without a partner is then not missing from it. */
   readonly isWhole: boolean;
   readonly decisions: Decisions;
+  /** The name that the feed's runs record as their source. */
+  readonly source: string;
   /** Whether the run has, or was first published with, exactly this train's plan. */
   readonly hasPlan: (run: RunSummary, train: FeedRun) => boolean;
   /** The trains of this date that were paired before, because their plans are unchanged. */
@@ -217,7 +219,7 @@ class DayMatcher {
   }
 
   #pairChanged(): void {
-    const { isWhole } = this.options;
+    const { isWhole, source } = this.options;
     const open = (test: (each: Evidence) => boolean): Evidence[] =>
       this.#open().filter((each) => each.published.isOwn && (isWhole || each.byName) && test(each));
     // A trip_id is evidence only if the feed has kept the ids of its other trains.
@@ -226,7 +228,9 @@ class DayMatcher {
       open(({ feed, isNear, byNumber }) => isNear && byNumber && (feed.hasNumber || keepsIds)),
       costOf,
     );
-    const near = open((each) => each.isNear && isLive(each) && isMostlySame(each));
+    // An extra train of another source resembles the regular ones, so similar times do not make it a train of this feed.
+    const mayBeOwn = ({ published }: Evidence): boolean => (published.summary.source ?? source) === source;
+    const near = open((each) => each.isNear && isLive(each) && isMostlySame(each) && mayBeOwn(each));
     this.#pairs.settle(this.#withoutRivalNumbers(near), costOf);
     const close = this.#pairs.open(near);
     // Without any unchanged train, equal ids still count if they agree for every train in doubt.

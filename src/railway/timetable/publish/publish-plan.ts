@@ -1,11 +1,11 @@
 /** Publishes the plan of a GTFS feed, after matching it with the cluster and checking the cluster's limits. */
-import { type MatchOptions, matchFeed } from '../match/match-feed.js';
-import type { SharedSeats } from '../match/portion-report.js';
+import { type MatchedFeed, type MatchOptions, matchFeed, sourceOf } from '../match/match-feed.js';
 import { separatePortions } from '../match/portions.js';
 import { Published } from '../match/published.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';
 import { type PublishOptions, publishTimetable } from './publish.js';
+import { nameOf } from './published-runs.js';
 import type { Tally } from './tally.js';
 
 export interface PublishValues
@@ -14,6 +14,8 @@ export interface PublishValues
     Pick<PublishOptions, 'saleOf' | 'isDryRun'> {
   /** False if the feed only adds trains, so that other trains on sale are not reported as cancelled. */
   readonly isWhole: boolean;
+  /** True if the user confirmed that the runs without a recorded source came from this feed (--adopt). */
+  readonly adopts?: boolean;
 }
 
 /** @throws UsageError or CommandFailed, before anything is changed, if the plan exceeds a limit or belongs to another railway */
@@ -22,7 +24,11 @@ export async function publishPlan(
   values: PublishValues,
   env: Pick<PublishOptions, 'client' | 'nowMs' | 'wait' | 'onProgress' | 'everySecond'>,
 ): Promise<Tally> {
-  let shared: readonly SharedSeats[] = [];
+  let found: Pick<MatchedFeed, 'shared' | 'missing' | 'ofOtherSources'> = {
+    shared: [],
+    missing: [],
+    ofOtherSources: [],
+  };
   const tally = await publishTimetable({
     ...env,
     saleOf: values.saleOf,
@@ -32,9 +38,36 @@ export async function publishPlan(
       const feed = await matchFeed(env.client.tickets, plan, values, retry);
       refuseIfExceeded(await retry(() => exceededInCluster(env.client, feed.timetable, values)));
       const separate = await separatePortions(feed, new Published(env.client.tickets, retry));
-      shared = separate.shared;
-      return separate;
+      found = separate;
+      return withSource(separate, values);
     },
   });
-  return { ...tally, shared };
+  const unknown = new Set(
+    found.missing.flatMap(({ run, source }) => (source || values.adopts ? [] : nameOf(run))),
+  );
+  return {
+    ...tally,
+    shared: found.shared,
+    withoutSource: tally.cancelled.filter((run) => unknown.has(nameOf(run))),
+    ofOtherSources: found.ofOtherSources.flatMap(({ run, source, cancelled }) =>
+      cancelled ? [] : `${nameOf(run)} (${source})`,
+    ),
+  };
+}
+
+/**
+ * Gives the feed's runs their source. A feed that lacks most runs of its lines may be a supplement that was imported without
+ * --supplement. Its runs get no source unless the user names one, because the regular feed would otherwise cancel them as its own.
+ */
+function withSource(feed: MatchedFeed, values: PublishValues): MatchedFeed {
+  const onSale = (runs: MatchedFeed['published']): number =>
+    runs.filter(({ cancelled }) => !cancelled).length;
+  if (values.source === undefined && 2 * onSale(feed.missing) > onSale(feed.published)) return feed;
+  const source = sourceOf(values);
+  return {
+    ...feed,
+    *runs() {
+      for (const run of feed.runs()) yield run.there ? run : { ...run, plan: { ...run.plan, source } };
+    },
+  };
 }

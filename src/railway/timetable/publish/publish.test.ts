@@ -47,6 +47,7 @@ function matched(
     around: there,
     ambiguous: [],
     shared: [],
+    ofOtherSources: [],
     stationChanges: () => ({ lists: new Map(), leftOut: 0, removed: [] }),
     lineIds: new Set(lines),
   };

@@ -34,6 +34,10 @@ export interface Tally {
   readonly days: Map<string, RunSummary[]>;
   /** Runs that are on sale or have tickets, although the timetable does not have them on their date. */
   readonly cancelled: RunKey[];
+  /** Those of `cancelled` that have no recorded source. They may be extra trains, so --amend does not cancel them. */
+  readonly withoutSource: readonly RunKey[];
+  /** Runs that the timetable does not have, and that another source has published, such as `coast 901 2026-12-01 (supplement)`. */
+  readonly ofOtherSources: readonly string[];
   /** Runs that stay on sale under a number that the timetable has changed, such as `jinghu G1 2026-12-01 is G101`. */
   readonly renumbered: string[];
   /** Trains that were not published, because each matches a cancelled run with another number. `run` has the feed's own ids. */
@@ -45,7 +49,7 @@ export interface Tally {
   /** Trains that were not published, because each may be a published run. Those runs are left unchanged. */
   readonly ambiguous: Ambiguity[];
   /** The portions of a train that have the same coaches on a common section. */
-  shared: readonly SharedSeats[];
+  readonly shared: readonly SharedSeats[];
   /** Runs that were added to the waiting room of the day on which they leave. */
   readonly addedToRooms: { readonly room: string; readonly run: RunKey }[];
   readonly refused: Map<string, Refused>;
@@ -68,6 +72,8 @@ export function newTally(): Tally {
     retired: 0,
     days: new Map(),
     cancelled: [],
+    withoutSource: [],
+    ofOtherSources: [],
     renumbered: [],
     matchesCancelled: [],
     transfersLeftOut: 0,

@@ -51,6 +51,7 @@ import {
   isLongRun,
   LABELLED_STOPS,
   planProblem,
+  RUN_SOURCE,
   TRAIN_NAMES,
 } from './plan-rules.js';
 import { purchase } from './purchase.js';
@@ -265,6 +266,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
       runProblem('run', plan.run) ?? planProblem(plan) ?? saleProblem(plan.sale, plan.stops?.length),
     apply: onRun(publish),
     later: [
+      RUN_SOURCE,
       TRAIN_NAMES,
       LABELLED_STOPS,
       SALE_TIMES,

@@ -82,6 +82,7 @@ function summaryOf({ presentPlan: plan, suspension, isSuspensionLifted }: Run): 
   const { hash: planHash, version: planVersion, cancelled } = plan;
   return {
     planHash,
+    ...(plan.publish.source && { source: plan.publish.source }),
     ...(planVersion > 1 && { publishedHash: plan.at(1).hash, planVersion, cancelled }),
     ...(suspension && { suspended: true }),
     ...(isSuspensionLifted && { suspensionLifted: true }),

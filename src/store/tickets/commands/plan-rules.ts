@@ -60,6 +60,12 @@ export const TRAIN_NAMES = {
   },
 };
 
+export const RUN_SOURCE = {
+  level: LEVEL_OF.runSources,
+  isIn: ({ source }: pb.Publish.$Properties): boolean => !!source,
+  drop: (plan: pb.Publish.$Properties): void => void delete plan.source,
+};
+
 const isStopUse = (use: pb.StopUse | null | undefined): boolean =>
   (use ?? 0) >= pb.StopUse.STOP_USE_REGULAR && (use ?? 0) <= pb.StopUse.STOP_USE_DRIVER;
 
@@ -145,5 +151,7 @@ export function planProblem(plan: pb.Publish.$Properties): Problem | undefined {
     return { field: 'day_start_ms', message: 'must be an instant in ms since the epoch' };
   if ((plan.timezone ?? '').length > 64)
     return { field: 'timezone', message: 'must be at most 64 characters' };
+  if (plan.source && !isName(plan.source))
+    return { field: 'source', message: 'must be at most 64 printable characters' };
   return stopsProblem(plan.stops ?? []) ?? coachesProblem(plan.coaches ?? []);
 }

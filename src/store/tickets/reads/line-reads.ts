@@ -262,6 +262,7 @@ function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Pro
     closedStops: stops.filter((stop) => !mayBoard(stop) || !mayAlight(stop)).length,
     planHash: run.planHash ?? '',
     publishedHash: run.publishedHash ?? '',
+    source: run.source ?? '',
     planVersion: run.planVersion ?? 0,
     cancelled: run.cancelled ?? false,
     suspended: run.suspended ?? false,

@@ -1,0 +1,40 @@
+/** Tests how the source of a run is stored. */
+import { expect, it } from 'vitest';
+import { formatsOf, LEVEL_OF } from '../../../proto/versions.js';
+import { ROW_RUN, runBucket } from '../buckets.js';
+import { listRuns } from '../reads/line-reads.js';
+import { amend, publish, RUN, STOPS, T0 } from '../testing/commands.js';
+import { encodeEntry, Replica } from '../testing/replica.js';
+import { levelNeeded } from './command-levels.js';
+import { planProblem } from './plan-rules.js';
+
+function listedAfterRestart(replica: Replica): unknown[] {
+  replica.checkpoint();
+  replica.restart();
+  return (listRuns(replica.machine, { line: RUN.line }).runs ?? []).map(({ source }) => source);
+}
+
+it('keeps the first source over a repeated publication, an amendment and a restart', () => {
+  const replica = new Replica();
+  replica.one(T0, publish({ source: 'timetable' }));
+  expect(replica.one(T0, publish({ source: 'other' })).refusal).toBeFalsy();
+  expect(replica.one(T0, amend({ stops: STOPS.toSpliced(1, 1) })).planVersion).toBe(2);
+  expect(listedAfterRestart(replica)).toEqual(['timetable']);
+});
+
+it('refuses a source that is too long', () => {
+  expect(planProblem(publish({ source: 's'.repeat(65) }).publish!)?.field).toBe('source');
+});
+
+it('accepts a source below its level, and stores the run without it', () => {
+  const level = LEVEL_OF.runSources - 1;
+  const [named, plain] = [{ source: 'timetable' }, {}].map((fields) => {
+    const replica = new Replica();
+    const command = publish(fields, { requestId: 'p' });
+    expect(levelNeeded(command, level)).toBeUndefined();
+    replica.apply(encodeEntry(T0, [{ command }], { format: formatsOf(level).entry }));
+    expect(listedAfterRestart(replica)).toEqual(['']);
+    return replica.store.rowsOf(runBucket(RUN.line, RUN.train, RUN.date)).get(ROW_RUN);
+  });
+  expect(named).toEqual(plain);
+});
