@@ -168,6 +168,10 @@ const CHECKS: Record<BreakId, Check> = {
     lines.length > 0 ? 'it has lines, whose purchases a program of your own may repeat' : undefined,
   'run-results': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose runs a program of your own may change' : undefined,
+  'shared-seats': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose feed may list a train in portions' : undefined,
+  'own-runs': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose runs have no recorded source' : undefined,
   'retry-option': takesPayments,
   'dated-cancellations': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose departed runs a script may cancel' : undefined,

@@ -282,6 +282,17 @@ export const BREAKS = {
     gain: 'Ending a room to correct it sold its trains without a queue.',
     step: 'Add `--sell-now` to such a command, or correct the room with `railkv room create --replace` once the cluster has level 32.',
   },
+  'shared-seats': {
+    title:
+      'Of the portions of a train that have the same coaches, only one sells their common section, and the import then exits with code 1.',
+    gain: 'Each seat of a train that divides or merges was sold twice, and a trip with further stations was dropped as a duplicate.',
+    step: 'Give each portion its own coaches with a layout rule that has `stations`, and import with `--amend`, which also adds the dropped stations. Read `sharedSeats` in place of the warning `SHARED_SECTION`. `railkv doctor` names the runs that already share seats.',
+  },
+  'own-runs': {
+    title: 'A feed cancels only the runs that it has published, which a run records from level 32.',
+    gain: '`--amend` cancelled and refunded an extra train that was published separately.',
+    step: 'If the feed is the only source of its lines, add `--adopt` to `timetable follow --amend` and `timetable import --amend` until the runs from below level 32 have departed. Otherwise cancel those that `status` reports as `runs-unamended` with `railkv run cancel`.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;
