@@ -92,6 +92,7 @@ export class ServiceCalls {
     const { context } = this;
     const { path } = method;
     const unsupported = new Set<string>();
+    let wasAttempted = false;
     const hedging = new Hedging<DR>(
       context.env.clock,
       Math.min(HEDGE_MS, deadline.timeoutMs / 2),
@@ -104,6 +105,7 @@ export class ServiceCalls {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
         const address = await this.#directory.choose(path, tried, unsupported, deadline, options.preferred);
+        wasAttempted = true;
         options.onAttempt?.(address);
         const hasOther = this.#directory.untried(path, tried).some((other) => other !== address);
         const message = hasOther ? request : lastResort;
@@ -120,6 +122,8 @@ export class ServiceCalls {
           },
         };
       },
+    }).catch((error: unknown) => {
+      throw wasAttempted ? blamingService(error) : error;
     });
     const final = FINAL_REFUSALS.get(path);
     if (final === undefined) return result;
@@ -239,6 +243,22 @@ type LineRequest = Pick<pb.PlaceRequest.$Properties, 'purchase' | 'purchaseWithC
 /** Returns the line of a request that names one run, so that the calls for a stalled line wait apart from the others. */
 const lineOf = ({ reference, purchase, purchaseWithChoices }: LineRequest): string =>
   reference?.split('/', 1)[0] ?? (purchase ?? purchaseWithChoices)?.run?.line ?? '';
+
+/** Marks a call that a service has not answered, because the same reasons otherwise mean that the nodes do not respond. */
+function blamingService(error: unknown): unknown {
+  if (!(error instanceof RailkvError && ['UNREACHABLE', 'DEADLINE_EXCEEDED'].includes(error.reason)))
+    return error;
+  const { reason, message, metadata, retryAfterMs, cause } = error;
+  return new RailkvError(reason, message, {
+    metadata: { ...metadata, unresponsive: 'service' },
+    retryAfterMs,
+    cause,
+  });
+}
+
+/** Whether a call has failed because no service runs, or none responds. */
+export const isServiceOutage = ({ reason, metadata }: RailkvError): boolean =>
+  reason === 'SERVICES_AWAY' || metadata['unresponsive'] === 'service';
 
 const isGone = ({ reason }: RailkvError): boolean => reason === 'UNREACHABLE' || reason === 'SHUTTING_DOWN';
 

@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { runOf } from '../../../../test/sim/split-world.js';
 import { headerIdentity } from '../../../../test/web/sim-gateway.js';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
+import { RailkvError } from '../../../proto/errors.js';
 import type { Identity } from '../gateway.js';
 import { BUSY } from '../http/request-guard.js';
 import { ChangeLimits } from '../identity/change-limits.js';
@@ -25,6 +26,7 @@ import {
   visitor,
 } from './testing/shop-fixture.js';
 import { Visitor } from './testing/visitor.js';
+import { errorText } from './texts/error-texts.js';
 
 useShop();
 
@@ -276,6 +278,11 @@ describe('the notification settings of a local cluster', () => {
 });
 
 describe('error pages', () => {
+  it('name an outage of the order service, and do not call it a rush', () => {
+    const error = new RailkvError('SERVICES_AWAY', 'no services are connected');
+    expect(errorText(error, 'en')).toContain('order system is not available');
+  });
+
   it("explain the listener's refusals in both languages", async () => {
     const response = refusalPage(sim.gateway, BUSY);
     expect([response.status, await response.text()]).toEqual([

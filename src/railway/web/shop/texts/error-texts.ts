@@ -2,7 +2,9 @@
  * What a buyer reads about an error. The texts are written from the reason and the metadata, and never from the error's message,
  * because a message is in English and may name internal addresses.
  */
+
 import type { RailkvError, Reason } from '../../../../client/index.js';
+import { isServiceOutage } from '../../../../client/orders/service-calls.js';
 import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import { isolate } from '../../../../text/isolate.js';
 import { WAITING_REQUESTS_MAX } from '../../../sales/rules/booking-limits.js';
@@ -240,6 +242,10 @@ const BUSY = both(
   'We are very busy at the moment. Please try again in a few seconds.',
   '系统繁忙，请几秒后重试。',
 );
+const OUTAGE = both(
+  'Our order system is not available at the moment. Please try again in a few minutes.',
+  '订单系统暂时不可用，请几分钟后重试。',
+);
 const UNCERTAIN = both(
   'We could not confirm the result. Please check your order before you try again.',
   '暂时无法确认操作结果，请先查看订单再重试。',
@@ -259,6 +265,7 @@ export const isUncertain = ({ reason, retry }: RailkvError): boolean =>
 function textOf(error: RailkvError): ErrorText {
   if (error.reason === 'RATE_LIMITED') return TOO_FAST;
   if (error.reason === 'UNKNOWN') return UNCERTAIN;
+  if (isServiceOutage(error)) return OUTAGE;
   return REFUSALS[error.reason] ?? (error.retry === 'later' || error.retry === 'elsewhere' ? BUSY : GENERAL);
 }
 
