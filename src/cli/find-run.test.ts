@@ -89,30 +89,86 @@ it.each([
   if (command !== 'passengers') expect(out).toContain('first departure 2026-12-05 00:30');
 });
 
-/** Runs a command at 00:30 on the 4th, while train 701 of the 3rd is on its way. */
-function atNight(line: string) {
-  const clock = Object.assign(new NodeClock(cluster.time), { wallMs: () => Date.parse('2026-12-04T00:30Z') });
-  return runOn(cluster, `${line} --train 701 --date today`, { clock });
+/** Runs a command on the 4th, by default while train 701 of the 3rd is on its way. */
+function atNight(line: string, flags = '--train 701 --date today', time = '00:30') {
+  const clock = Object.assign(new NodeClock(cluster.time), {
+    wallMs: () => Date.parse(`2026-12-04T${time}Z`),
+  });
+  return runOn(cluster, `${line} ${flags}`, { clock });
 }
 
 it.each([
   'run delay --by 5m',
   CANCEL,
   'run amend --shift 5m --base-version 1 --reason Works --yes',
+  'run block --name crew --seat 1-1A',
   'sale close',
-  'passengers',
-])(
-  '%s selects the run of the service date, and names the night train that is on its way',
-  async (command) => {
-    const { code, out, err } = await atNight(command);
-    expect([code, advised(err)]).toEqual([EXIT.ok, '--train 701 --date 2026-12-03 --line coast']);
-    expect(err).toContain('is on its way now');
-    if (command !== 'passengers') expect(out).toContain('701 on 2026-12-04');
-  },
-);
+])('%s refuses to guess between the night train on its way and that of tonight', async (command) => {
+  const { code, err } = await atNight(command);
+  expect([code, advised(err)]).toEqual([EXIT.usage, '--train 701 --date 2026-12-03 --line coast']);
+  expect(err).toMatch(/on its way\)\n +--train 701 --date 2026-12-04 /);
+  const followed = await atNight(command, advised(err));
+  expect([followed.code, followed.out]).toEqual([EXIT.ok, expect.stringContaining('701 on 2026-12-03')]);
+});
+
+it('shows the train that is on its way, and names the other', async () => {
+  const { out } = await atNight('timetable show 701 -o json', '--date today');
+  expect(JSON.parse(out)).toMatchObject({ date: '2026-12-03', otherRuns: [{ date: '2026-12-04' }] });
+});
+
+it('counts a train as running before it leaves, after it was due, and while it is late', async () => {
+  const codeAt = async (time: string, train = '701'): Promise<number> =>
+    (await atNight('sale open', `--train ${train} --date today`, time)).code;
+  expect([await codeAt('00:15', '11'), await codeAt('02:30'), await codeAt('05:00')]).toEqual([
+    EXIT.usage,
+    EXIT.usage,
+    EXIT.ok,
+  ]);
+  await railkv('run delay --by 5h --train 701 --date 2026-12-03');
+  expect(await codeAt('05:00')).toBe(EXIT.usage);
+});
+
+it('takes the train on its way if no train has the service date of today', async () => {
+  const clock = Object.assign(new NodeClock(cluster.time), { wallMs: () => Date.parse('2026-12-05T00:30Z') });
+  expect((await runOn(cluster, 'run delay --by 5m --train 701 --date today', { clock })).out).toContain(
+    '701 on 2026-12-04',
+  );
+});
+
+it('asks since when a train has not run, once it is due to have left', async () => {
+  const run = { line: 'coast', train: 'first', date: '2026-12-01' };
+  const stops = STATIONS.map(({ code: station, name }, at) => {
+    const timeS = [120, 180, 3_600][at]!;
+    return { station, name, arrivalS: timeS, departureS: timeS };
+  });
+  const coaches = [{ number: 1, class: 'second', rows: 1, letters: 'A' }];
+  await cluster.finish(tickets.publish({ run, stops, coaches, timezone: 'UTC' }));
+  const offer = { run, from: { station: 'BOS', stop: 0 }, to: { station: 'BBY', stop: 1 } };
+  const { reference } = await cluster.finish(tickets.buy({ offer, class: 'second', passengers: ['p'] }));
+  await cluster.run(240_000);
+  const flags = '--train first --date today --reason Storm --yes';
+  for (const command of ['run cancel', 'run amend --drop BBY']) {
+    const { code, err } = await railkv(`${command} ${flags}`);
+    expect([code, err]).toEqual([EXIT.refused, expect.stringContaining('--since start')]);
+  }
+  for (const call of [tickets.cancelRun, tickets.suspendRun])
+    await expect(
+      cluster.finish(call.call(tickets, { run, reason: 'Storm' }) as Promise<unknown>),
+    ).rejects.toMatchObject({
+      reason: 'INVALID_AMENDMENT',
+      metadata: { field: 'since_ms' },
+    });
+  const stateAfter = async (since: string): Promise<string> => {
+    expect((await railkv(`run cancel ${flags} --since ${since}`)).code).toBe(EXIT.ok);
+    return (await cluster.finish(tickets.order(reference))).state;
+  };
+  expect([await stateAfter('now'), await stateAfter('start')]).toEqual(['sold', 'refunded']);
+});
 
 it('names a night train on the day of its arrival, also in JSON and if no train has that service date', async () => {
-  expect(JSON.parse((await atNight('sale close -o json')).out).otherRuns).toEqual([
+  expect(
+    JSON.parse((await atNight('sale close -o json', '--train 701 --date 2026-12-04')).out).otherRuns,
+  ).toEqual([
     {
       line: 'coast',
       train: '701',

@@ -1,19 +1,22 @@
 /**
- * Finds a run (one train on one date) by its train and its service date, either on a given line or by searching every line. It never
- * chooses among several trains, and reports a train that leaves on another day than the typed date, and the other runs of its name that travel on that date.
+ * Finds the run (one train on one date) that the flags of a command name, either on a given line or by searching every line.
+ * `chooseRun` decides, and this file words its result: the choices among several runs, and the warnings about other runs.
  */
 
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
+import { chooseRun } from '../railway/sales/run-choice.js';
 import {
-  departureDayOf,
+  type Day,
   type FirstDeparture,
+  isOnItsWay,
   leavesOnOtherDay,
   runsOfDay,
 } from '../railway/sales/run-days.js';
-import { matchingTrains, mayBeCalled, trainLabelOf } from '../rules/trains/train-names.js';
+import { trainLabelOf } from '../rules/trains/train-names.js';
 import { CommandFailed } from '../text/command-failed.js';
+import { isCalendarDate, parseDate } from '../text/dates.js';
 import { shellWord } from '../text/shell-word.js';
 import { isoIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
@@ -24,6 +27,7 @@ import { dateAndTime } from './output/order.js';
 
 const LINE_CONCURRENCY = 16;
 const CHOICES_MAX = 20;
+const ANY_DATE = '2000-01-01';
 
 interface Asked {
   readonly train: string;
@@ -32,6 +36,8 @@ interface Asked {
   readonly line?: string | undefined;
   /** Whether --other-day was given. It is undefined for a command that has no such flag. */
   readonly otherDay?: boolean;
+  /** True for a command that only shows the run. Any other command refuses to choose between two runs of today. */
+  readonly onlyReads?: true;
 }
 
 export interface FoundRun {
@@ -97,31 +103,36 @@ export async function selectRun(
   const nowMs = invocation.terminal.now();
   const lines =
     line === undefined ? (await client.tickets.lines(invocation.call)).map((each) => each.line) : [line];
+  const isToday = !isCalendarDate(asked.date) && parseDate(asked.date, ANY_DATE) === ANY_DATE;
+  const question = {
+    train,
+    nowMs,
+    isToday,
+    onlyReads: asked.onlyReads === true,
+    otherDay: asked.otherDay === true,
+  };
   const { date, answer } = await onLocalDate(
     asked.date,
     invocation,
-    (day) => runsCalled(client, lines, train, day, invocation),
+    async (day) =>
+      chooseRun(await runsOf(client, lines, { date: day, nowMs }, invocation), { ...question, date: day }),
     ({ meant: [first] }) => (first === undefined ? undefined : (first.fromTimezone ?? invocation.timezone)),
   );
-  const { meant, travelling } = answer;
+  const { meant, others, leaving } = answer;
   const [first] = meant;
-  const isCertain =
-    meant.length === 1 && first?.run.train === train && (asked.otherDay === true || !leavesOnOtherDay(first));
-  const rivals = isCertain ? [] : bestOf([...meant, ...travelling], train);
-  const others = travelling.filter((each) => rivals.includes(each) && departureDayOf(each) === date);
-  const remaining = travelling.filter((each) => !others.includes(each));
+  const remaining = others.filter((each) => !leaving.includes(each));
   const flagsOf = (runs: readonly RunSummary[]): string => choices(runs, asked, nowMs);
   const state = remaining.some((each) => isOnItsWay(each, nowMs))
     ? 'is on its way now'
     : `travels on ${date}`;
   const advice = [
-    ...(others.length > 0 ? [`for a train that leaves on ${date}, use${flagsOf(others)}`] : []),
+    ...(leaving.length > 0 ? [`for a train that leaves on ${date}, use${flagsOf(leaving)}`] : []),
     ...(remaining.length > 0
       ? [`a train ${train} of another service date ${state}: to select it, use${flagsOf(remaining)}`]
       : []),
   ].join('\n');
   if (first === undefined) {
-    if (others.length === 0 && (await isArchivedDate(client, date, line, invocation)))
+    if (leaving.length === 0 && (await isArchivedDate(client, date, line, invocation)))
       throw trainArchived(train, date);
     throw new CommandFailed(
       'RUN_NOT_FOUND',
@@ -129,62 +140,49 @@ export async function selectRun(
       { metadata: { date }, ...(advice !== '' && { next: advice }) },
     );
   }
-  if (meant.length > 1 || (others.length > 0 && !leavesOnOtherDay(first))) {
-    const all = [...meant, ...others];
-    throw new UsageError(`${all.length} trains are called ${train} on ${date}`, `choose one:${flagsOf(all)}`);
-  }
+  if (meant.length > 1)
+    throw new UsageError(
+      `${meant.length} trains are called ${train} on ${date}`,
+      `choose one:${flagsOf(meant)}`,
+    );
   const found = describeRun(first);
-  const otherRuns = travelling.map((each) => ({
+  const otherRuns = others.map((each) => ({
     ...each.run,
     departure: describeRun(each).json.departure,
     onItsWay: isOnItsWay(each, nowMs),
   }));
   const json = { ...found.json, ...(otherRuns.length > 0 && { otherRuns }) };
-  if (!leavesOnOtherDay(first)) return { ...found, json, ...(advice !== '' && { otherRuns: advice }) };
+  if (!leavesOnOtherDay(first) || first.run.date !== date)
+    return { ...found, json, ...(advice !== '' && { otherRuns: advice }) };
   const fact = `train ${trainLabelOf(first)} of the service date ${date} leaves on another day: ${departureOf(first)}`;
   return {
     ...found,
     json: { ...json, otherDay: fact },
-    otherDay: { fact, advice: advice || (isCertain ? '' : `no train ${train} leaves on ${date}`) },
+    otherDay: {
+      fact,
+      advice:
+        advice || (asked.otherDay && first.run.train === train ? '' : `no train ${train} leaves on ${date}`),
+    },
   };
 }
 
-/** @returns the runs of this name that have the service date, and those of other service dates that travel on it */
-async function runsCalled(
+async function runsOf(
   { tickets }: RailkvClient,
   lines: readonly string[],
-  train: string,
-  date: string,
+  day: Day,
   { call }: Invocation,
-): Promise<{ meant: readonly RunSummary[]; travelling: readonly RunSummary[] }> {
-  const called: RunSummary[] = [];
+): Promise<RunSummary[]> {
+  const runs: RunSummary[] = [];
   await inParallel(lines, LINE_CONCURRENCY, async (line) => {
-    for await (const summary of runsOfDay(tickets, line, date, call))
-      if (mayBeCalled(summary, train)) called.push(summary);
+    for await (const summary of runsOfDay(tickets, line, day, call)) runs.push(summary);
   });
-  called.sort(byDeparture);
-  return {
-    meant: bestOf(
-      called.filter(({ run }) => run.date === date),
-      train,
-    ),
-    travelling: called.filter(({ run }) => run.date !== date),
-  };
-}
-
-function bestOf(called: readonly RunSummary[], train: string): readonly RunSummary[] {
-  const best = matchingTrains(called, train);
-  return best.length > 0 ? best : called; // The time in `Coast 08:00` may be that of any stop, so it excludes no train.
+  return runs.sort(byDeparture);
 }
 
 const byDeparture = (a: RunSummary, b: RunSummary): number =>
   a.departureMs - b.departureMs ||
   compareText(a.run.line, b.run.line) ||
   compareText(a.run.train, b.run.train);
-
-/** The times are those of the timetable, without delays. */
-const isOnItsWay = ({ departureMs, arrivalMs, cancelled }: RunSummary, nowMs: number): boolean =>
-  !cancelled && departureMs <= nowMs && nowMs < arrivalMs;
 
 /** Lists the flags that select each run, one run on each line, beginning with the runs that are on their way. */
 function choices(runs: readonly RunSummary[], { otherDay }: Asked, nowMs: number): string {

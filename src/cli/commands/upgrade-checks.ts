@@ -173,6 +173,8 @@ const CHECKS: Record<BreakId, Check> = {
   'own-runs': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose runs have no recorded source' : undefined,
   'retry-option': takesPayments,
+  'running-train': ({ lines }) =>
+    lines.length > 0 ? 'it has lines, whose trains may run at midnight' : undefined,
   'dated-cancellations': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose departed runs a script may cancel' : undefined,
   'railway-zone': takesPayments,

@@ -293,6 +293,12 @@ export const BREAKS = {
     gain: '`--amend` cancelled and refunded an extra train that was published separately.',
     step: 'If the feed is the only source of its lines, add `--adopt` to `timetable follow --amend` and `timetable import --amend` until the runs from below level 32 have departed. Otherwise cancel those that `status` reports as `runs-unamended` with `railkv run cancel`.',
   },
+  'running-train': {
+    title:
+      'While a train of another service date is running, a command that changes a run or checks a ticket refuses `--date today`, and one that shows a run takes the train on its way.',
+    gain: 'After midnight, `check` rejected the passengers on board, and `run delay` delayed the train of the next night.',
+    step: 'In a script, pass the service date, such as `--date 2026-12-03`, also to `railkv check`, whose default is `today`.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

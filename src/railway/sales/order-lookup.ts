@@ -15,9 +15,8 @@ import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { claimedTicket } from '../../rules/orders/barcode.js';
 import { mayBeCalled } from '../../rules/trains/train-names.js';
-import { dateIn } from '../../text/time-zones.js';
 import { bookingCode } from './booking-code.js';
-import { runsOfDay } from './run-days.js';
+import { type Day, runsOfDay, travelOfOrder, travelsOn } from './run-days.js';
 
 const CONCURRENCY = 8;
 
@@ -42,21 +41,22 @@ export async function ordersOfReference(
   return found;
 }
 
-const isOfDate = ({ run, from, departureMs }: ListedOrder, date: string): boolean =>
-  run.date === date || dateIn(from.timezone ?? 'UTC', departureMs) === date;
+const isOfDay = (order: ListedOrder, day: Day): boolean =>
+  order.run.date === day.date || travelsOn(travelOfOrder(order), day);
 
-/** @param date The date of travel, or the run's service date. */
-export const hasBookingCode = (order: ListedOrder, code: string, date: string): boolean =>
-  bookingCode(order.orderId) === code && isOfDate(order, date);
+/** @param day Any day of the journey, or the run's service date. */
+export const hasBookingCode = (order: ListedOrder, code: string, day: Day): boolean =>
+  bookingCode(order.orderId) === code && isOfDay(order, day);
 
 /** A booking code needs its train, because all orders of every matching run are read. */
-export type OrderSearch = { readonly date: string } & (
-  | { readonly code: string; readonly train: string }
-  | { readonly passenger: string; readonly train: string | undefined }
-);
+export type OrderSearch = Day &
+  (
+    | { readonly code: string; readonly train: string }
+    | { readonly passenger: string; readonly train: string | undefined }
+  );
 
 /**
- * The date may be the date of travel, which a ticket shows, or the run's service date. Every train that the text may mean is read,
+ * The date may be any day of the journey, or the run's service date. Every train that the text may mean is read,
  * because a ticket's display name can be another train's id. A search for a passenger finds only held and sold tickets.
  * @throws RailkvError if any run cannot be read, because an incomplete result would look like a missing ticket.
  */
@@ -65,15 +65,15 @@ export async function searchOrders(
   search: OrderSearch,
   { line: onlyLine, onProgress, ...call }: ManyRunsOptions = {},
 ): Promise<ListedOrder[]> {
-  const { date, train } = search;
+  const { train } = search;
   const runs: RunKey[] = [];
   const lines = onlyLine === undefined ? await tickets.lines(call) : [{ line: onlyLine }];
   await inParallel(lines, CONCURRENCY, async ({ line }) => {
-    for await (const summary of runsOfDay(tickets, line, date, call))
+    for await (const summary of runsOfDay(tickets, line, search, call))
       if (train === undefined || mayBeCalled(summary, train)) runs.push(summary.run);
   });
   const matches = (order: ListedOrder): boolean =>
-    'passenger' in search ? isOfDate(order, date) : hasBookingCode(order, search.code, date);
+    'passenger' in search ? isOfDay(order, search) : hasBookingCode(order, search.code, search);
   const options = 'passenger' in search ? { ...call, passenger: search.passenger } : call;
   const found: ListedOrder[] = [];
   let done = 0;

@@ -44,7 +44,7 @@ afterAll(() => cluster.shutDown());
 
 async function listed(date: string): Promise<string> {
   const names: string[] = [];
-  for await (const { run } of runsOfDay(tickets, 'coast', date, {}))
+  for await (const { run } of runsOfDay(tickets, 'coast', { date, nowMs: 0 }, {}))
     names.push(`${run.train} ${run.date.slice(8)}`);
   return names.join(', ');
 }

@@ -20,7 +20,7 @@ type Wanted = string | Readonly<Record<'code' | 'train' | 'typed', string>>;
 async function search(
   directory: string,
   wanted: Wanted,
-  today: string,
+  { today, terminal }: Invocation,
 ): Promise<{ all: ArchivedOrder[]; name: string; next: string }> {
   if (typeof wanted === 'string')
     return {
@@ -34,7 +34,7 @@ async function search(
     all: await findArchivedNear(
       directory,
       date,
-      (order) => mayBeCalled(order, train) && hasBookingCode(order, code, date),
+      (order) => mayBeCalled(order, train) && hasBookingCode(order, code, { date, nowMs: terminal.now() }),
     ),
     name: `with the booking code ${code} on ${train} of ${date}`,
     next: 'compare the code, --train and --date with the ticket, or leave out --archive to search the cluster',
@@ -50,7 +50,7 @@ export async function showArchived(
 ): Promise<Result> {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`'${directory}' is not a folder`, 'pass the folder that railkv archive writes to');
-  const { all, name, next } = await search(directory, wanted, invocation.today);
+  const { all, name, next } = await search(directory, wanted, invocation);
   // Remove duplicates. After an interruption, `railkv archive` writes the runs that are still in the store again, so two files
   // may contain the same order.
   const distinct = new Map(all.map((each) => [JSON.stringify(each.order), each]));

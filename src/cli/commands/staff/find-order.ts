@@ -57,7 +57,11 @@ export async function orderOfCode(
   const { train, typed } = journeyOfCode(code, flags);
   const client = await invocation.client();
   const { date } = await dayOf(client, typed, undefined, invocation);
-  const order = single(await searchOrders(client, { code, train, date }, invocation.call), flags.buyer);
+  const nowMs = invocation.terminal.now();
+  const order = single(
+    await searchOrders(client, { code, train, date, nowMs }, invocation.call),
+    flags.buyer,
+  );
   // The order is read again by its reference, because the audit record of the search names only the run.
   if (order !== undefined) return await orderOfReference(order.reference, { buyer: order.buyer }, invocation);
   // An overnight train has the date of the day before.

@@ -96,7 +96,7 @@ async function ofRun(
   invocation: Invocation,
 ): Promise<Listing> {
   const { passenger, at } = values;
-  const found = await selectRun(client, { ...values, train }, invocation);
+  const found = await selectRun(client, { ...values, train, onlyReads: true }, invocation);
   const [key, warning] = [found.run, warningOf(found)];
   const run = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
   const stops =
@@ -123,7 +123,11 @@ async function ofPassenger(
 ): Promise<Listing> {
   const { date } = await dayOf(client, values.date, values.line, invocation);
   const orders = await readRuns(values.line, invocation, (options) =>
-    searchOrders(client, { passenger, train: undefined, date }, { ...options, read: 'linearizable' }),
+    searchOrders(
+      client,
+      { passenger, train: undefined, date, nowMs: invocation.terminal.now() },
+      { ...options, read: 'linearizable' },
+    ),
   );
   const remarks = (await isArchivedDate(client, date, values.line, invocation))
     ? ['runs of this date have been archived, and were not searched']

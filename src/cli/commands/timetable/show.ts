@@ -26,7 +26,11 @@ export function addShow(timetable: Command, cli: Cli): void {
     cli.run(command, 'reads', async (invocation) => {
       checkDate(values.date);
       const client = await invocation.client();
-      const found = await findRun(client, { train, date: values.date, line: values.line }, invocation);
+      const found = await findRun(
+        client,
+        { train, date: values.date, line: values.line, onlyReads: true },
+        invocation,
+      );
       const read = values.read === undefined ? {} : { read: values.read };
       const detail = await client.tickets.run(found.run, { ...invocation.call, ...read });
       return present(found, detail, await translator(detail.stops, invocation), invocation);

@@ -96,6 +96,10 @@
     form.reset();
     if (code) check(code);
   });
+  // A handheld scanner types the barcode, so the field takes the focus back from a button or a link that was pressed.
+  document.addEventListener('keydown', ({ key, ctrlKey, metaKey, altKey }) => {
+    if (/^\S$/.test(key) && !ctrlKey && !metaKey && !altKey) form.elements.code.focus();
+  });
   button.addEventListener('click', () => (video.hidden ? startCamera() : stopCamera()));
   document.addEventListener('visibilitychange', () => document.hidden && stopCamera());
   button.hidden = false;

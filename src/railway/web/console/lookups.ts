@@ -79,7 +79,7 @@ export class Lookups {
     );
     this.explanation = this.#shared((group) => railkv.operations.explainGroup(group, CALL));
     this.comingDate = this.#shared((line) => this.#findComingDate(line));
-    this.runs = this.#shared((query) => findRuns(railkv.tickets, query, STALE), RUN_LISTS_MS);
+    this.runs = this.#shared((query) => findRuns(railkv.tickets, query, clock.wallMs(), STALE), RUN_LISTS_MS);
     this.isArchived = this.#shared((date, line) => hasArchivedRuns(railkv, date, line, STALE), RUN_LISTS_MS);
     this.runDetails = this.#shared(async (runs) =>
       this.#inEnglish(await readDetails(railkv.tickets, runs, STALE)),

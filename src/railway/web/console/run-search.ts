@@ -42,6 +42,7 @@ type Tickets = Pick<TicketsApi, 'lines' | 'run' | 'runs' | 'stations' | 'suggest
 export async function findRuns(
   tickets: Tickets,
   { line, date, text }: RunQuery,
+  nowMs: number,
   call: ReadCallOptions,
 ): Promise<FoundRuns> {
   const lines = line === '' ? (await tickets.lines(call)).map((each) => each.line) : [line];
@@ -53,7 +54,7 @@ export async function findRuns(
     const found: RunSummary[] = [];
     await inParallel(ids, READS_IN_FLIGHT, async (id) => {
       try {
-        for await (const each of runsOfDay(tickets, id, date, call)) {
+        for await (const each of runsOfDay(tickets, id, { date, nowMs }, call)) {
           if (found.length >= RUNS_MAX) return;
           if (isWanted(each)) found.push(each);
         }

@@ -2,6 +2,7 @@
  * The sessions of the staff site. A session is the person's own token in an encrypted cookie, because the gateway presents that token
  * to the cluster. The session keys alone therefore grant no rights, and a script in the browser cannot read the token.
  */
+import { randomBytes } from 'node:crypto';
 import type { Context } from 'hono';
 import { RailkvError } from '../../../proto/errors.js';
 import type { CallerRole } from '../../../proto/principal.js';
@@ -13,6 +14,16 @@ import { claimsOf } from './token-sign-in.js';
 
 const ROLES: readonly CallerRole[] = ['staff', 'clerk', 'railway', 'operator'];
 const COOKIE_FORMAT = 1;
+const SIGNED_OUT_MAX = 100_000;
+
+interface Session {
+  /** Absent in a cookie of release 0.9. */
+  readonly id?: string;
+  readonly token: string;
+  readonly untilMs: number;
+}
+
+const idOf = ({ id, untilMs }: Session): string => id ?? String(untilMs);
 
 export interface Employee {
   readonly name: string;
@@ -22,7 +33,9 @@ export interface Employee {
 }
 
 export class StaffSessions {
-  readonly #cookie: EncryptedCookie<{ readonly token: string; readonly untilMs: number }>;
+  readonly #cookie: EncryptedCookie<Session>;
+  /** The ids of the latest sessions that were ended at this gateway, because a copy of a cookie outlives its deletion. */
+  readonly #signedOut = new Set<string>();
 
   constructor(
     private readonly gateway: Pick<Gateway, 'clock' | 'log' | 'publicUrl'>,
@@ -42,6 +55,7 @@ export class StaffSessions {
     if (verifyToken === undefined) return { name: defaultBuyer, role: 'operator', token: '' };
     const session = this.#cookie.get(context);
     if (session === undefined || session.untilMs <= this.gateway.clock.wallMs()) return undefined;
+    if (this.#signedOut.has(idOf(session))) return undefined;
     try {
       const { caller, role } = claimsOf(session.token, verifyToken, ROLES);
       return { name: caller, role, token: session.token };
@@ -57,7 +71,8 @@ export class StaffSessions {
     if (verifyToken === undefined) return;
     const { clock, log } = this.gateway;
     const { caller, role } = claimsOf(token, verifyToken, ROLES);
-    if (!this.#cookie.set(context, { token, untilMs: clock.wallMs() + SESSION_MS }, SESSION_MS))
+    const session = { id: randomBytes(9).toString('base64url'), token, untilMs: clock.wallMs() + SESSION_MS };
+    if (!this.#cookie.set(context, session, SESSION_MS))
       throw new RailkvError(
         'UNAUTHENTICATED',
         'the token is too long for a cookie: issue one with fewer claims',
@@ -66,6 +81,9 @@ export class StaffSessions {
   }
 
   signOut(context: Context): void {
+    const session = this.#cookie.get(context);
+    if (session !== undefined) this.#signedOut.add(idOf(session));
+    if (this.#signedOut.size > SIGNED_OUT_MAX) this.#signedOut.delete(this.#signedOut.values().next().value!);
     this.#cookie.clear(context);
   }
 }

@@ -60,15 +60,17 @@ const PAGES: readonly StaffRoute[] = [
 
 export function staffApp(site: StaffSite): RoutedApp {
   const timetable = new Timetable(site.gateway);
-  const serve = (handler: (page: Page) => Response | Promise<Response>) => async (context: Context) => {
-    const form = new URLSearchParams(context.req.method === 'POST' ? await context.req.text() : '');
-    const page = new Page(site, timetable, context, form);
-    try {
-      return await handler(page);
-    } catch (error) {
-      return errorPage(page, error);
-    }
-  };
+  const serve =
+    (handler: (page: Page) => Response | Promise<Response>, task: Task = 'view') =>
+    async (context: Context) => {
+      const form = new URLSearchParams(context.req.method === 'POST' ? await context.req.text() : '');
+      const page = new Page(site, timetable, context, form, task);
+      try {
+        return await handler(page);
+      } catch (error) {
+        return errorPage(page, error);
+      }
+    };
   const guarded = (task: Task, handler: Handler) =>
     serve((page) => {
       if (page.employee === undefined)
@@ -76,7 +78,7 @@ export function staffApp(site: StaffSite): RoutedApp {
       if (!page.may(task))
         throw new RailkvError('PERMISSION_DENIED', `the role ${page.employee.role} may not ${task}`);
       return site.clients.use(page.employee.token, (railkv) => handler(page, railkv));
-    });
+    }, task);
   const first = guarded('view', firstPage);
   const routes: readonly Route[] = [
     ['GET', '/sign-in', 'read', serve(signIn)],
@@ -104,6 +106,7 @@ function signIn(page: Page): Response {
     if (!(error instanceof RailkvError)) throw error;
     site.gateway.log.info({ error: error.message }, 'sign-in to the staff site refused');
     if (error.reason === 'PERMISSION_DENIED') return signInPage(page, texts.tokenOfOtherRole);
+    if (error.metadata['withdrawn'] !== undefined) return signInPage(page, texts.tokenWithdrawn);
     return signInPage(page, error.reason === 'TOKEN_EXPIRED' ? texts.tokenExpired : texts.tokenInvalid);
   }
 }
@@ -136,7 +139,7 @@ function errorPage(page: Page, error: unknown): Response {
   if (!isExpected) page.site.gateway.log.error({ error: describe(error) }, 'staff page failed');
   const status = isExpected ? statusOf(error) : 500;
   const content = html`<div class="card stack single"><h1>${texts.errorTitle}</h1>
-${isExpected ? page.failure(error) : notice('bad', texts.uncertain)}
+${isExpected ? page.failure(error) : notice('bad', page.changes ? texts.uncertain : texts.failed)}
 <div class="row actions">${status >= 500 && html`<a class="button" href="${page.link(page.here)}">${texts.reload}</a>`}<a class="button" href="${page.link('/')}">${texts.toFirstPage}</a></div></div>`;
   return page.render(texts.errorTitle, content, status);
 }

@@ -7,21 +7,17 @@ import {
   type SignedTicket,
   type Ticket,
 } from '../../../client/index.js';
-import { expectedAt, hasArrived } from '../../../rules/trains/expected-times.js';
-import { dateIn } from '../../../text/time-zones.js';
+import { hasArrived } from '../../../rules/trains/expected-times.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { isChanged } from '../../sales/order-view.js';
-import { departureDayOf, firstDepartureOf } from '../../sales/run-days.js';
+import { departureDayOf, firstDepartureOf, travelOfRun, travelsToday } from '../../sales/run-days.js';
 import { shownTrainLabel } from '../../sales/texts/names.js';
 import { html } from '../http/html.js';
 import { field, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { orderLink, orderOf } from './orders.js';
 import { attempt, fact, type Page, statusOf } from './page.js';
-import { departureText, readTrain, type Train, trainHeading } from './train.js';
-
-/** Tickets are checked on the platform from this long before the first departure, which may be before midnight. */
-const BOARDING_MS = 2 * 3_600_000;
+import { departureText, otherRunNotice, readTrain, type Train, trainHeading } from './train.js';
 
 /** Each kind of verdict has its own shape, because colour alone does not reach every reader. */
 const SYMBOLS = {
@@ -55,12 +51,13 @@ export async function showCheck(page: Page, railkv: RailkvClient): Promise<Respo
     );
   const content = html`${trainHeading(page, train)}
 <div class="stack single">
-${!runsToday(train, page.nowMs) && notice('warn', texts.notToday(page.format.date(departureDayOf(train.first))))}
+${!travelsToday(travelOfRun(train), page.nowMs) && notice('warn', texts.notToday(page.format.date(departureDayOf(train.first))))}
+${await otherRunNotice(page, train, '/trains/check')}
 <div id="verdict" role="status">${shown}</div>
 <video id="camera" aria-label="${texts.camera}" muted playsinline hidden></video>
 <button id="scan" class="button primary" data-next="${texts.scanNext}" data-stop="${texts.stopCamera}" hidden>${texts.scan}</button>
 <form id="check" class="card paste" method="post">
-${field({ id: 'code', name: 'code', label: texts.barcode, value: '', attributes: html`autocomplete="off" autocapitalize="off" spellcheck="false" required` })}
+${field({ id: 'code', name: 'code', label: texts.barcode, value: '', attributes: html`autocomplete="off" autocapitalize="off" spellcheck="false" required autofocus` })}
 <button class="button">${texts.check}</button>
 </form>
 ${search}
@@ -70,14 +67,6 @@ ${search}
 <template id="no-camera">${notice('warn', texts.noCamera)}</template>
 ${['jsQR.js', 'staff.js'].map((name) => html`<script defer src="${gateway.basePath}/assets/${name}"></script>`)}`;
   return page.render(title, content, status);
-}
-
-/** An overnight or late train runs on every day until its last arrival. */
-function runsToday(train: Train, nowMs: number): boolean {
-  const { fromTimezone: zone = 'UTC', departureMs } = train.first;
-  const today = dateIn(zone, nowMs);
-  const hasBegun = departureDayOf(train.first) <= today || departureMs - BOARDING_MS <= nowMs;
-  return hasBegun && today <= dateIn(zone, expectedAt(train, train.stops.length - 1, 'arrivalS'));
 }
 
 /** Returns the verdict on the submitted ticket, or undefined if none was submitted. */

@@ -1,24 +1,38 @@
 /** The stops of a train, where a dispatcher reports a delay, and the cancellation of the train after a preview of its effects. */
 
-import { type AmendmentEffects, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { expectedAt } from '../../../rules/trains/expected-times.js';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type AmendmentEffects,
+  type Cancellation,
+  type RailkvClient,
+  RailkvError,
+} from '../../../client/index.js';
+import { expectedAt, progressAt } from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { departureDayOf } from '../../sales/run-days.js';
-import { applyDelays } from '../../sales/run-state.js';
+import { applyDelays, beforeStartMs, needsSince, ON_TIME } from '../../sales/run-state.js';
 import { html } from '../http/html.js';
 import { field, hidden, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { attempt, fact, hiddenFields, type Page, reasonField, statusOf, type TrainReader } from './page.js';
-import { departureText, loadMeter, otherDayNotice, readTrain, type Train, trainHeading } from './train.js';
+import {
+  departureText,
+  loadMeter,
+  otherDayNotice,
+  otherRunNotice,
+  readTrain,
+  type Train,
+  trainHeading,
+} from './train.js';
 
 const DELAY_MINUTES_MAX = DELAY_S_MAX / 60;
 
 export const showTrain = async (page: Page, railkv: TrainReader): Promise<Response> =>
-  trainPage(page, await readTrain(page, railkv));
+  await trainPage(page, await readTrain(page, railkv));
 
 /** @param failure The cluster's refusal of a delay, or the fault of the field with the minutes. */
-function trainPage(page: Page, train: Train, failure?: RailkvError | string): Response {
+async function trainPage(page: Page, train: Train, failure?: RailkvError | string): Promise<Response> {
   const { texts } = page;
   const { cancelled, suspension, delays, effects } = train;
   const [refusal, fault] = typeof failure === 'string' ? [undefined, failure] : [failure, undefined];
@@ -32,8 +46,8 @@ function trainPage(page: Page, train: Train, failure?: RailkvError | string): Re
       }</section>`
     : page.may('dispatch') &&
       html`<div class="stack">${suspension && liftForm(page, train)}${delayForm(page, train, fault)}${cancelForm(page, train)}</div>`;
-  const content = html`${trainHeading(page, train)}${otherDayNotice(page, train)}
-${refusal && page.failure(refusal)}${saved && notice('good', texts.delaySaved)}
+  const content = html`${trainHeading(page, train)}${otherDayNotice(page, train)}${await otherRunNotice(page, train, '/trains/run')}
+${refusal && page.failure(refusal)}${saved && (page.query('changed') === 'no' ? notice('plain', texts.delayUnchanged) : notice('good', texts.delaySaved))}
 ${saved === 'kept' && notice('warn', texts.pastStopsKept)}${saved === 'moved' && notice('warn', texts.pastStopsMoved)}
 ${reason && notice('warn', texts.reason(reason))}
 <div class="${side && 'split'}">${stopTable(page, train)}${side}</div>`;
@@ -96,25 +110,70 @@ export async function reportDelay(page: Page, railkv: RailkvClient): Promise<Res
   const train = await readTrain(page, railkv);
   const [minutes, stop] = [page.posted('minutes') ?? '', page.posted('stop') ?? ''];
   if (!/^\d+$/.test(minutes) || Number(minutes) > DELAY_MINUTES_MAX)
-    return trainPage(page, train, page.texts.invalidMinutes(DELAY_MINUTES_MAX));
+    return await trainPage(page, train, page.texts.invalidMinutes(DELAY_MINUTES_MAX));
   if (train.stops[Number(stop)] === undefined)
-    return trainPage(page, train, new RailkvError('PLAN_CHANGED', 'the run has no such stop'));
+    return await trainPage(page, train, new RailkvError('PLAN_CHANGED', 'the run has no such stop'));
   const given = new Map([[Number(stop), { delayS: 60 * Number(minutes), isNamed: stop !== '' }]]);
   const { stops, kept, moved } = applyDelays(train, given, page.nowMs);
   const isLate = stops.some(({ arrivalS, departureS }) => arrivalS + departureS > 0);
-  const result = await attempt(
-    railkv.tickets.setDelays(train.run, { stops, reason: isLate ? (page.posted('reason') ?? '') : '' }),
-  );
-  if (result instanceof RailkvError) return trainPage(page, train, result);
+  const reason = isLate ? (page.posted('reason') ?? '') : '';
+  const isSame =
+    reason === (train.delays?.reason ?? '') &&
+    stops.every((each, at) => isDeepStrictEqual(each, train.delays?.stops[at] ?? ON_TIME));
+  const result = await attempt(railkv.tickets.setDelays(train.run, { stops, reason }));
+  if (result instanceof RailkvError) return await trainPage(page, train, result);
   return page.redirect('/trains/run', {
     ...train.run,
     saved: kept.length > 0 ? 'kept' : moved.length > 0 ? 'moved' : 'all',
+    ...(isSame && { changed: 'no' }),
   });
 }
 
 const effectFacts = ({ texts, format }: Page, { withdrawn, refunds }: AmendmentEffects): Html =>
   html`<dl class="facts large">${fact(texts.orders, withdrawn.orders)}${fact(texts.passengerCount, withdrawn.passengers)}
 ${refunds.map(({ amount, currency }) => fact(texts.refundAmount, format.money(amount, currency)))}</dl>`;
+
+/** The possible answers to the question how far a train came, each with its text and the time from which the train has not run. */
+function endings(page: Page, train: Train): { value: string; text: string; sinceMs: number }[] {
+  const { texts, format, nowMs } = page;
+  const reached = train.stops.slice(
+    0,
+    Math.min(progressAt(train, nowMs).stopsReached, train.stops.length - 1),
+  );
+  return [
+    { value: '0', text: texts.neverLeft, sinceMs: beforeStartMs(train) },
+    ...[...reached.entries()].slice(1).map(([at, stop]) => {
+      const sinceMs = expectedAt(train, at, 'arrivalS');
+      const when = format.moment(stop.timezone || train.timezone || 'UTC', sinceMs);
+      return { value: String(at), text: texts.cameAsFarAs(train.nameOf(stop), when), sinceMs };
+    }),
+  ];
+}
+
+const endingOf = (page: Page, train: Train): ReturnType<typeof endings>[number] | undefined =>
+  endings(page, train).find(({ value }) => value === page.query('reached'));
+
+function cancellationOf(page: Page, train: Train): Cancellation {
+  const ending = endingOf(page, train);
+  return { run: train.run, reason: page.query('reason').trim(), ...(ending && { sinceMs: ending.sinceMs }) };
+}
+
+/** No answer is preselected, because a wrong one refunds passengers who travelled, or keeps the fares of those who did not. */
+function askSince(page: Page, train: Train): Response {
+  const { texts } = page;
+  const { run, label, first } = train;
+  const title = texts.sinceQuestion(label);
+  const choices = endings(page, train).map(
+    ({ value, text }) =>
+      html`<label class="choice"><input type="radio" name="reached" value="${value}" required>${text}</label>`,
+  );
+  const content = html`<form class="card stack single" action="${page.link('/trains/cancel')}">${hiddenFields({ ...run, reason: page.query('reason') })}
+<h1>${title}</h1><p class="lead">${texts.firstDeparture(departureText(page, first))}</p>
+<fieldset class="stack"><legend class="label">${texts.sinceHint}</legend>${choices}</fieldset>
+<div class="row actions"><button class="button primary">${texts.previewCancellation}</button><a class="button" href="${page.link('/trains/run', { ...run })}">${texts.keepTrain}</a></div>
+</form>`;
+  return page.render(title, content);
+}
 
 export async function previewCancellation(
   page: Page,
@@ -125,13 +184,16 @@ export async function previewCancellation(
   const train = await readTrain(page, railkv);
   const { run, cancelled, stops, nameOf, first, label } = train;
   if (cancelled) return page.redirect('/trains/run', { ...run });
-  const reason = page.query('reason').trim();
-  const preview = await railkv.tickets.previewCancelRun({ run, reason });
+  const cancellation = cancellationOf(page, train);
+  const preview = await attempt(railkv.tickets.previewCancelRun(cancellation));
+  if (needsSince(preview)) return askSince(page, train);
+  if (preview instanceof RailkvError) throw preview;
+  const ending = endingOf(page, train);
   const arrived = preview.checked.passengers - preview.withdrawn.passengers;
   const title = texts.cancelQuestion(label, format.date(departureDayOf(first)));
   const content = html`<form class="card stack single" method="post">${hidden('version', preview.planVersion)}
-<h1>${title}</h1><p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}<br>${texts.firstDeparture(departureText(page, first))}<br>${texts.reason(reason)}</p>
-${otherDayNotice(page, train)}${failure && page.failure(failure)}${effectFacts(page, preview)}
+<h1>${title}</h1><p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}<br>${texts.firstDeparture(departureText(page, first))}<br>${texts.reason(cancellation.reason)}${ending && html`<br>${ending.text}`}</p>
+${otherDayNotice(page, train)}${await otherRunNotice(page, train, '/trains/run')}${failure && page.failure(failure)}${effectFacts(page, preview)}
 <p>${preview.notifies ? texts.buyersNotified : texts.buyersNotNotified} ${arrived > 0 && texts.arrivedKeepTickets(arrived)}</p>
 ${notice('warn', texts.cancellationIsFinal)}
 <div class="row actions"><button class="button primary danger">${texts.cancelNow(label)}</button><a class="button" href="${page.link('/trains/run', { ...run })}">${texts.keepTrain}</a></div>
@@ -141,14 +203,16 @@ ${notice('warn', texts.cancellationIsFinal)}
 
 /** The cancellation is rejected if the plan has changed since the preview, which is then shown again. */
 export async function cancelTrain(page: Page, railkv: RailkvClient): Promise<Response> {
-  const { run } = await readTrain(page, railkv);
+  const train = await readTrain(page, railkv);
+  const { run } = train;
   const version = page.posted('version') ?? '';
   if (!/^\d{1,9}$/.test(version)) return await previewCancellation(page, railkv);
   const result = await attempt(
-    railkv.tickets.cancelRun({ run, reason: page.query('reason').trim(), baseVersion: Number(version) }),
+    railkv.tickets.cancelRun({ ...cancellationOf(page, train), baseVersion: Number(version) }),
   );
   if (!(result instanceof RailkvError) || result.reason === 'RUN_CANCELLED')
     return page.redirect('/trains/run', { ...run });
+  if (needsSince(result)) return askSince(page, train);
   if (result.reason !== 'PLAN_CHANGED') throw result;
   return await previewCancellation(page, railkv, result);
 }

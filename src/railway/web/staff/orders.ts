@@ -10,15 +10,14 @@ import {
 } from '../../../client/index.js';
 import { addDays } from '../../../rules/dates.js';
 import { forwarded } from '../../../rules/orders/order-links.js';
-import { expectedMs } from '../../../rules/trains/expected-times.js';
 import { isCalendarDate } from '../../../text/dates.js';
-import { dateIn } from '../../../text/time-zones.js';
 import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
 import { statusOf as orderStatusOf, type TicketStatus, ticketStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
 import { ordersOfReference, scannedOrder, searchOrders } from '../../sales/order-lookup.js';
 import { sumsOf } from '../../sales/order-sums.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
+import { travelOfOrder, travelsToday } from '../../sales/run-days.js';
 import { lookUpNames, shownTrainLabel } from '../../sales/texts/names.js';
 import { referenceMarkup } from '../../sales/ticket/reference-markup.js';
 import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
@@ -68,7 +67,7 @@ export async function findOrders(page: Page, railkv: RailkvClient): Promise<Resp
   const faults = search.text === '' ? undefined : faultsOf(page, search);
   const form = html`<h1>${texts.findOrder}</h1>${searchForm(page, search, faults)}`;
   if (search.text === '' || faults) return page.render(texts.findOrder, form, faults ? 400 : 200);
-  const found = await attempt(lookUp(railkv, search));
+  const found = await attempt(lookUp(railkv, search, page.nowMs));
   if (found instanceof RailkvError)
     return page.render(texts.findOrder, html`${form}${page.failure(found)}`, statusOf(found));
   if (found.length === 1) return page.redirect('/orders/order', addressOf(found[0]!));
@@ -98,7 +97,11 @@ function faultsOf({ texts }: Page, { by, text, train, date }: Search): Faults | 
   return isCalendarDate(date) ? undefined : { date: texts.invalidDate };
 }
 
-async function lookUp(railkv: RailkvClient, { by, text, train, date }: Search): Promise<ListedOrder[]> {
+async function lookUp(
+  railkv: RailkvClient,
+  { by, text, train, date }: Search,
+  nowMs: number,
+): Promise<ListedOrder[]> {
   const scanned = scannedOrder(text);
   if (scanned)
     return (await ordersOfReference(railkv, scanned.reference)).filter(
@@ -108,10 +111,10 @@ async function lookUp(railkv: RailkvClient, { by, text, train, date }: Search): 
     const code = parseBookingCode(text);
     return await (code === undefined
       ? ordersOfReference(railkv, text)
-      : searchOrders(railkv, { code, train, date }));
+      : searchOrders(railkv, { code, train, date, nowMs }));
   }
   const [passenger = ''] = by === 'byDocument' ? await railkv.orders.passengerIds([text]) : [text];
-  return await searchOrders(railkv, { passenger, train: train || undefined, date });
+  return await searchOrders(railkv, { passenger, train: train || undefined, date, nowMs });
 }
 
 function searchForm({ texts }: Page, search: Search, faults: Faults = {}): Html {
@@ -202,7 +205,7 @@ function successorNotice(page: Page, { correctedBy: reference = '', buyer }: Lis
 }
 
 /** Offers a check of each valid ticket that has none. The conductor's page records it, and shows the verdict. */
-function checkForm(page: Page, order: ListedOrder, { tickets, fromZone, toZone }: OrderView): Html | false {
+function checkForm(page: Page, order: ListedOrder, { tickets }: OrderView): Html | false {
   const { texts, format, nowMs } = page;
   const buttons = tickets.flatMap(({ state, checked, passengerId }, at) =>
     state === 'sold' && !checked
@@ -212,9 +215,7 @@ function checkForm(page: Page, order: ListedOrder, { tickets, fromZone, toZone }
       : [],
   );
   if (buttons.length === 0 || !page.may('check')) return false;
-  const isToday =
-    dateIn(fromZone, order.departureMs) <= dateIn(fromZone, nowMs) &&
-    dateIn(toZone, nowMs) <= dateIn(toZone, expectedMs(order.arrivalMs, order.delay?.arrivalS));
+  const isToday = travelsToday(travelOfOrder(order), nowMs);
   return html`<form class="card stack" method="post" action="${page.link('/trains/check', { ...order.run })}"><h2>${texts.checkWithoutBarcode}</h2>${hiddenFields(addressOf(order))}
 ${!isToday && notice('warn', texts.journeyNotToday)}<p class="hint">${texts.compareDocument}</p><div class="row actions">${buttons}</div></form>`;
 }

@@ -2,6 +2,7 @@
 import type { Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { type BarcodeVerifier, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { isServiceOutage } from '../../../client/orders/service-calls.js';
 import { COMMANDS } from '../../../proto/commands.js';
 import { ORDERS, TICKETS } from '../../../proto/services.js';
 import { DEFAULT_BRAND } from '../../sales/brand.js';
@@ -62,6 +63,8 @@ export class Page {
   readonly here: string;
   readonly employee: Employee | undefined;
   readonly nowMs: number;
+  /** Whether the request changes something. A search is a POST too, but does not. */
+  readonly changes: boolean;
 
   /** @param form The submitted fields, which are empty unless the request is a POST. */
   constructor(
@@ -69,6 +72,7 @@ export class Page {
     readonly timetable: Timetable,
     readonly context: Context,
     private readonly form: URLSearchParams,
+    task: Task,
   ) {
     const { pathname, search } = new URL(context.req.url);
     const first = pathname.split('/')[1];
@@ -79,6 +83,7 @@ export class Page {
     this.format = FORMAT_IN[this.language];
     this.here = isLanguage(first) ? `${pathname.slice(first.length + 1)}${search}` : '/';
     this.employee = site.sessions.employeeOf(context);
+    this.changes = context.req.method === 'POST' && task !== 'view' && task !== 'list';
     this.nowMs = site.gateway.clock.wallMs();
   }
 
@@ -105,12 +110,17 @@ export class Page {
 
   /** Explains a failure. One without a text of its own is followed by the cluster's message, which an operator will ask for. */
   failure(error: RailkvError): Html {
-    const known = FAILURES[error.reason]?.[this.language];
-    const mayHaveActed = this.context.req.method === 'POST' && isUncertain(error);
+    const { texts } = this;
+    const known = error.metadata['withdrawn']
+      ? texts.tokenWithdrawn
+      : FAILURES[error.reason]?.[this.language];
+    const mayHaveActed = this.changes && isUncertain(error);
+    if (isServiceOutage(error))
+      return notice('bad', html`${texts.serviceOutage} ${mayHaveActed && texts.uncertain}`);
     return notice(
       'bad',
       known ??
-        html`${mayHaveActed ? this.texts.uncertain : this.texts.failed}<br><small lang="en">${error.message} (${error.reason})</small>`,
+        html`${mayHaveActed ? texts.uncertain : texts.failed}<br><small lang="en">${error.message} (${error.reason})</small>`,
     );
   }
 

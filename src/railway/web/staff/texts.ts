@@ -26,6 +26,10 @@ export const TEXTS_IN = byLanguage({
     '令牌无效，请检查是否复制完整。',
   ),
   tokenExpired: both('This token has expired. Ask for a new one.', '令牌已过期，请重新申请。'),
+  tokenWithdrawn: both(
+    'The access of this token was withdrawn. Ask your administrator for a new one.',
+    '该令牌的访问权限已被撤销，请向管理员重新申请。',
+  ),
   tokenOfOtherRole: both(
     'This token is not for staff. It needs the role staff, clerk, railway or operator.',
     '该令牌不是员工令牌，角色须为 staff、clerk、railway 或 operator。',
@@ -37,6 +41,10 @@ export const TEXTS_IN = byLanguage({
   uncertain: both(
     'The result is unknown. Open the page again to see whether your change was made.',
     '操作结果未知，请重新打开页面，确认是否已生效。',
+  ),
+  serviceOutage: both(
+    'The order service is down or does not respond. Tell an operator. You can still check tickets, and find an order by its booking code.',
+    '订单服务已停止或无响应，请告知管理员。您仍可验票，并按预订码查找订单。',
   ),
   reload: both('Open the page again', '重新打开页面'),
   toFirstPage: both('Go to the first page', '返回首页'),
@@ -77,6 +85,11 @@ export const TEXTS_IN = byLanguage({
   chooseByDeparture: both(
     (date: string) => `Find the train that leaves on ${date}`,
     (date) => `查找${date}始发的列车`,
+  ),
+  otherRunOnItsWay: both('Another run of this train is on its way now.', '该车次另有一趟列车正在运行。'),
+  openRunOf: both(
+    (when: string) => `Open the train of ${when}`,
+    (when) => `查看${when}始发的列车`,
   ),
   noTrainMatches: both(
     (text: string) => `No train on this date matches “${text}”.`,
@@ -129,6 +142,7 @@ export const TEXTS_IN = byLanguage({
     '保存后将替换当前晚点时间，0 表示正点。',
   ),
   delaySaved: both('The delay is saved.', '晚点信息已保存。'),
+  delayUnchanged: both('No expected time has changed.', '预计时刻没有变化。'),
   pastStopsKept: both(
     'Times that are past were not changed. If the train has not come so far, save the delay again from the station where it is.',
     '已过去的时刻未作更改。如列车尚未行至该处，请选择列车所在车站后重新保存。',
@@ -149,6 +163,19 @@ export const TEXTS_IN = byLanguage({
   cancelQuestion: both(
     (train: string, date: string) => `Cancel ${train} on ${date}?`,
     (train, date) => `确认停运${date}的 ${train} 次列车？`,
+  ),
+  sinceQuestion: both(
+    (train: string) => `Since when has ${train} not run?`,
+    (train) => `${train} 次列车从何时起停运？`,
+  ),
+  sinceHint: both(
+    'The train is due to have left. Passengers who have reached their destination get no refund.',
+    '列车已过始发时间。已到达目的地的旅客不予退款。',
+  ),
+  neverLeft: both('It never left, or reached no other station.', '列车未发车，或未到达任何后续车站。'),
+  cameAsFarAs: both(
+    (station: string, when: string) => `It came as far as ${station}, where it was due on ${when}.`,
+    (station, when) => `列车已行至${station}（应于${when}到达）。`,
   ),
   passengerCount: both('Passengers and waiters', '旅客（含候补）'),
   buyersNotified: both(

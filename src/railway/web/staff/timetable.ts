@@ -40,7 +40,8 @@ export class Timetable {
   }
 
   runs(query: RunQuery): Promise<FoundRuns> {
-    return this.#runs.get(JSON.stringify(query), () => findRuns(this.gateway.railkv.tickets, query, {}));
+    const { railkv, clock } = this.gateway;
+    return this.#runs.get(JSON.stringify(query), () => findRuns(railkv.tickets, query, clock.wallMs(), {}));
   }
 
   /** Whether runs of this date have been archived. It is false if that cannot be read. */

@@ -5,6 +5,8 @@ import { progressAt } from '../../../rules/trains/expected-times.js';
 import { type NamedTrain, trainNameOf } from '../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { isolate } from '../../../text/isolate.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { chooseRun } from '../../sales/run-choice.js';
 import {
   departureDayOf,
   type FirstDeparture,
@@ -16,7 +18,7 @@ import { shownTrainLabel, shownTrainName } from '../../sales/texts/names.js';
 import { html } from '../http/html.js';
 import { badge, CURRENT, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
-import type { Page, TrainReader } from './page.js';
+import { attempt, type Page, type TrainReader } from './page.js';
 import type { NameOf } from './timetable.js';
 
 export interface Train extends RunDetail {
@@ -52,6 +54,20 @@ export function otherDayNotice(page: Page, { first }: Train): Html | false {
     'warn',
     html`${texts.leavesOnOtherDay(format.date(departureDayOf(first)), format.date(date))} <a href="${list}">${texts.chooseByDeparture(format.date(date, 'short'))}</a>`,
   );
+}
+
+/** Leads to the run of this train that is on its way, if that is another one. @param path The page of that run. */
+export async function otherRunNotice(page: Page, train: Train, path: string): Promise<Html | false> {
+  const { texts, timetable, nowMs } = page;
+  const { line, train: id } = train.run;
+  const date = dateIn(train.first.fromTimezone ?? 'UTC', nowMs);
+  if (train.run.date !== date) return false;
+  const found = await attempt(timetable.runs({ line, date, text: id }));
+  if (found instanceof RailkvError) return notice('warn', texts.linesMissing(line));
+  const [meant] = chooseRun(found.runs, { train: id, date, nowMs, isToday: true, onlyReads: true }).meant;
+  if (meant === undefined || meant.run.date === date) return false;
+  const link = html`<a href="${page.link(path, { ...meant.run })}">${texts.openRunOf(departureText(page, meant))}</a>`;
+  return notice('warn', html`${texts.otherRunOnItsWay} ${link}`);
 }
 
 /** The first cell of a row in a list: the name that passengers see, and the id if that differs. */

@@ -3,6 +3,7 @@
 import type { RunDetail, RunSummary } from '../../../client/index.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { isOver } from '../../sales/run-days.js';
 import { RUNS_MAX, type RunQuery, readDetails } from '../console/run-search.js';
 import { html } from '../http/html.js';
 import { badge, field, notice, select } from '../shop/parts/layout.js';
@@ -13,8 +14,6 @@ import { loadMeter, statusBadge, trainKey } from './train.js';
 
 const PAGE_SIZE = 50;
 const SEARCH_LENGTH_MAX = 64;
-/** A train moves to the end of the list this long after its timetabled arrival. Until then it may merely be late. */
-const ARRIVED_MS = 2 * 3_600_000;
 
 export async function showTrains(page: Page, { tickets }: TrainReader): Promise<Response> {
   const { texts, format, timetable } = page;
@@ -56,7 +55,7 @@ async function runsOf(
   query: RunQuery,
 ): Promise<{ runs: RunSummary[]; notices: Html }> {
   const { runs, unanswered } = await timetable.runs(query);
-  const rank = ({ arrivalMs }: RunSummary): number => Number(arrivalMs + ARRIVED_MS < nowMs);
+  const rank = (run: RunSummary): number => Number(isOver(run, nowMs));
   return {
     runs: runs.toSorted((a, b) => rank(a) - rank(b)),
     notices: html`${unanswered.length > 0 && notice('warn', texts.linesMissing(unanswered.join(', ')))}
