@@ -90,8 +90,8 @@ const rulesSchema = z
     /** Whether every caller's order with a free passenger needs a paying one. The shop demands that even if this is false. */
     freeNeedsPaying: z.boolean({ error: 'must be true or false' }).default(true),
     ...transferRules,
-    /** The time zone in which the daily limits reset at midnight. */
-    timezone: timezone.default('Asia/Shanghai'),
+    /** The time zone in which the daily limits reset at midnight. By default it is that of the order's train. */
+    timezone: timezone.optional(),
   })
   .superRefine(({ fareConditions: conditions, reducedFares: shares }, context) => {
     // A table with a fault of its own has not been converted, and is not compared.

@@ -129,9 +129,10 @@ export class Refunds {
     if (rules.freeNeedsPaying) checkPayingPassengerStays(order, asked);
     const terms = termsOf(returned);
     const nowMs = this.clock.wallMs();
-    const today = dateIn(rules.timezone, nowMs);
+    const timezone = rules.timezone ?? order.from.timezone ?? 'UTC';
+    const today = dateIn(timezone, nowMs);
     const others = (page?.free ?? []).filter(
-      ({ reference, atMs }) => reference !== countedAs(returned) && dateIn(rules.timezone, atMs) === today,
+      ({ reference, atMs }) => reference !== countedAs(returned) && dateIn(timezone, atMs) === today,
     );
     const freeLeft = page !== undefined && others.length < terms.free.perDay;
     return quoteRefund(order, asked, terms, nowMs, freeLeft, returned.itinerary?.brokenUntilMs);
