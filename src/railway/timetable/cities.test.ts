@@ -77,6 +77,8 @@ it.each([
   ['Spišská Belá', 'Spišská Nová Ves', 'D', false],
   ['Banská Bystrica', 'Banská Bystrica mesto', 'D', true],
   ['Bratislava hl.st.', 'Bratislava-Petržalka', 'D', true],
+  ['Buffalo (Depew)', 'Buffalo (Exchange)', 'D', true],
+  ['New Haven - NHV', 'New Haven - STS', 'D', true],
   ['Manchester Piccadilly', 'Manchester Victoria', 'B', true],
 ])('decides whether %s and %s (%s) are one city: %s', async (one, other, code, isOneCity) => {
   const stops = FEED['stops.txt'].replace('武汉', one).replace(code === 'B' ? '汉口' : '花山', other);

@@ -39,13 +39,16 @@ const FIRST_WORD = new RegExp(String.raw`^(?:(?:${GENERIC})[\s.-]+)*[^\s,(/-]+`,
 /** Words that follow the name of a town in the names of its stations. */
 const STATION_WORDS =
   `hbf hb hauptbahnhof bahnhof bf hl hlavn[aáí] gł g[lł][oó]wn[aey] glavni centr[aá]+le?(?:en)? centr(?:e|um|o) cent(?:er|ar) c cs
-  station stazione estaci[oó]n gare porta puerta st[aá]nica zast[aá]vka n[aá]draží m[eě]sto miasto stadt ville city town union
+  station stazione estaci[oó]n gare porta puerta st[aá]nica zast[aá]vka n[aá]draží m[eě]sto miasto stadt ville city town union main
   north south east west nord s[uü]d est ouest ost oost zuid noord norte sur sever juh jih východ západ
   (?:wschod|zachod)ni[ae]? (?:północ|połud)n\\p{L}+ upper lower airport flughafen a[eé]roporto? aeropuerto parkway junction bridge terminal
   главн(?:ый|ая) пасс(?:ажирск(?:ий|ая))? вокзал центр מרכז צפון דרום מזרח מערב`
     .split(/\s+/)
     .join('|');
-const FROM_STATION_WORD = new RegExp(String.raw`[\s,/-]+\(?(?:${STATION_WORDS})(?![\p{L}\p{N}]).*`, 'iu');
+const AFTER_TOWN = new RegExp(
+  String.raw`(?:[\s/-]+(?:${STATION_WORDS})(?![\p{L}\p{N}])|\s+\p{Pd}\s|\s*[(,]).*`,
+  'iu',
+);
 
 /** The codes of the first and the last station of a trip. */
 export type Termini = readonly [string, string];
@@ -177,8 +180,10 @@ function cityTranslations({ name, translations }: FeedStation, of: string): Tran
 }
 
 /**
- * Returns a function that gives the town which a station's name proves: the part before a word such as Hbf or North, or else the whole
- * name. A common first word proves nothing, because Tatranská Lomnica and Tatranská Polianka are two villages. It is a town only if
+ * Returns a function that gives the town which a station's name proves: the part before a word such as Hbf or North, or before a bracket,
+ * a comma or a dash, or else the whole name.
+ *
+ * A common first word proves nothing, because Tatranská Lomnica and Tatranská Polianka are two villages. It is a town only if
  * different trains end at two of its stations, as at Manchester Piccadilly and Manchester Victoria.
  */
 function provenTowns(
@@ -194,7 +199,7 @@ function provenTowns(
       distanceKm(station, other) <= NEARBY_KM &&
       ends.get(code)?.every((codes) => !codes.includes(other.code)) === true;
     if (HAN.test(name) || endsByWord.get(foldName(word))?.some(isApart)) return word;
-    return word + name.slice(word.length).replace(FROM_STATION_WORD, '');
+    return word + name.slice(word.length).replace(AFTER_TOWN, '');
   };
 }
 
