@@ -14,8 +14,8 @@ it.each([
 });
 
 it('a node refuses an agency every command that has the verdict denied', () => {
+  // A trusted agency may extend holds, so only the leader refuses that.
   for (const [kind, verdict] of COMMAND_VERDICTS)
-    // A trusted agency may extend holds, so only the leader refuses that.
     if (verdict === 'denied' && kind !== 'extendHold')
       expect(() => authoriseCommand({ role: 'agency' }, { [kind]: {} })).toThrow('an agency may not');
 });

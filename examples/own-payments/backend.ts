@@ -74,7 +74,9 @@ export class Backend {
     try {
       for await (const batch of this.railkv.staff.changes({ signal, ...(cursor && { cursor }) })) {
         await Promise.all(
-          batch.changes.map(({ order }) => order.external && this.advance(order.external.reference)),
+          batch.changes.flatMap(({ order }) =>
+            order.external ? this.advance(order.external.reference) : [],
+          ),
         );
         await this.database.saveCursor(batch.cursor);
       }

@@ -262,7 +262,7 @@ describe('the other interfaces', () => {
     const error = await failed(call(SALES_CALLS.refund, { reference: REFERENCE, allPassengers: true }));
     const { details } = rpc.Status.decode(statusFromFailure(failureOf(error, silentLogger)).details);
     const detail = details.find(({ type_url }) => type_url === 'type.googleapis.com/railkv.v1.Order');
-    expect(pb.Order.decode(detail!.value!)).toMatchObject({ reference: REFERENCE, state: 'refunded' });
+    expect(pb.Order.decode(detail!.value)).toMatchObject({ reference: REFERENCE, state: 'refunded' });
   });
 
   it('extend a hold in the CLI, mark its replays, and print the order of an error', async () => {

@@ -26,16 +26,12 @@ let tab: Visit;
 let page: Page;
 
 const assets = assetsApp(readAssets());
-const servers = (['shop', 'staff'] as const).map((site) =>
-  createServer(
-    getRequestListener(
-      (request) => (request.url.includes('/assets/') ? assets : sites[site]).fetch(request),
-      {
-        overrideGlobalObjects: false,
-      },
-    ),
-  ),
-);
+const servers = (['shop', 'staff'] as const).map((site) => {
+  const respond = (request: Request) =>
+    (request.url.includes('/assets/') ? assets : sites[site]).fetch(request);
+  const handle = getRequestListener(respond, { overrideGlobalObjects: false });
+  return createServer((request, response) => void handle(request, response));
+});
 const originOf = (at: number): string => `http://127.0.0.1:${(servers[at]!.address() as AddressInfo).port}`;
 
 /** The visible text of the current page, without the marks that isolate names. */

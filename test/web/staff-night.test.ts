@@ -110,10 +110,8 @@ describe.skipIf(lacksBrowser)('in Chromium, the staff site', () => {
       staffApp({ gateway, sessions, clients, barcodes }),
     ];
     const respond = (request: Request) => (request.url.includes('/assets/') ? assets : pages).fetch(request);
-    server = createServer(getRequestListener(respond, { overrideGlobalObjects: false })).listen(
-      0,
-      '127.0.0.1',
-    );
+    const handle = getRequestListener(respond, { overrideGlobalObjects: false });
+    server = createServer((request, response) => void handle(request, response)).listen(0, '127.0.0.1');
     await once(server, 'listening');
     site = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     staff = await visit(browser, { width: 360, height: 780 });

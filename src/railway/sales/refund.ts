@@ -1,5 +1,6 @@
 /** Refunding paid tickets. The order service stores no request ids, so a retry is recognised by the state of its tickets. */
 import type { Order, PlacedOrder } from '../../client/index.js';
+import { isChanged } from './order-view.js';
 import { hasReason } from './public-error.js';
 
 export interface Refunded extends Pick<PlacedOrder, 'order' | 'barcodes'> {
@@ -29,6 +30,11 @@ export async function refundOnce(
   }
 }
 
-const areRefunded = ({ state, tickets }: Order, passengers: readonly string[] | undefined): boolean =>
-  passengers?.every((id) => tickets.some((each) => each.passengerId === id && each.state === 'refunded')) ??
-  state === 'refunded';
+/** The store reports a changed ticket as refunded too, but no earlier refund has ended it. */
+function areRefunded(order: Order, passengers: readonly string[] | undefined): boolean {
+  const refunded = order.tickets.filter((each) => each.state === 'refunded' && !isChanged(order, each));
+  return (
+    passengers?.every((id) => refunded.some(({ passengerId }) => passengerId === id)) ??
+    (order.state === 'refunded' && refunded.length > 0)
+  );
+}

@@ -23,10 +23,6 @@ export function seatsOf(
   };
 }
 
-/** Returns a time at which the run had reached no stop. A cancellation that takes effect then refunds every passenger. */
-export const beforeStartMs = ({ dayStartMs, stops }: RunDetail): number =>
-  Math.max(1, dayStartMs + 1000 * (stops[0]?.arrivalS ?? 0) - 1);
-
 /** Whether the cluster has refused a change because the run is due to have left, and the change does not state when it took effect. */
 export const needsSince = (error: unknown): boolean =>
   error instanceof RailkvError &&

@@ -73,3 +73,9 @@ export function takesTrainDelay(
   if (time === 'arrivalS' && stop > 0) return stop >= stopsReached;
   return stop >= stopsLeft || (mayBoard && stop === stopsReached - 1);
 }
+
+/** Returns a time at which the run had reached no stop. A cancellation that takes effect then refunds every passenger. */
+export const beforeStartMs = (run: {
+  readonly dayStartMs: number;
+  readonly stops: readonly StopSeconds[];
+}): number => Math.max(1, run.dayStartMs + 1000 * (run.stops[0]?.arrivalS ?? 0) - 1);

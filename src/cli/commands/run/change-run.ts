@@ -10,8 +10,8 @@ import {
 } from '../../../client/index.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { firstDepartureOf } from '../../../railway/sales/run-days.js';
-import { beforeStartMs, needsSince } from '../../../railway/sales/run-state.js';
-import { progressAt } from '../../../rules/trains/expected-times.js';
+import { needsSince } from '../../../railway/sales/run-state.js';
+import { beforeStartMs, progressAt } from '../../../rules/trains/expected-times.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';

@@ -9,8 +9,7 @@
 import type { RunDetail, RunKey, StopTime } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { expectedAt } from '../../../rules/trains/expected-times.js';
-import { beforeStartMs } from '../../sales/run-state.js';
+import { beforeStartMs, expectedAt } from '../../../rules/trains/expected-times.js';
 import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { isServed } from '../publish/plan-difference.js';
 import { nameOf, type RunState } from './run-states.js';

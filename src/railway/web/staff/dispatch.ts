@@ -7,11 +7,11 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../../client/index.js';
-import { expectedAt, progressAt } from '../../../rules/trains/expected-times.js';
+import { beforeStartMs, expectedAt, progressAt } from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { departureDayOf } from '../../sales/run-days.js';
-import { applyDelays, beforeStartMs, needsSince, ON_TIME } from '../../sales/run-state.js';
+import { applyDelays, needsSince, ON_TIME } from '../../sales/run-state.js';
 import { html } from '../http/html.js';
 import { field, hidden, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
