@@ -289,6 +289,35 @@ describe('a feed', () => {
       ambiguous: [{ candidates: [{ train: '901' }] }],
     });
   });
+
+  it.each([
+    ['another portion', 'A 480, B 540, E 670'],
+    ['a longer section', 'A 480, B 540, C 600, D 660'],
+    ['other times', 'A 540, B 600, C 660'],
+  ])('does not amend the run of another complete feed that has its number and %s', async (_, calls) => {
+    const railway = new RailwayInMemory();
+    const common = trip('c', 'A 900, B 960', '103');
+    await railway.import({ trips: [common, trip('t', 'A 480, B 540, C 600')] }, { source: 'one' });
+    expect(await railway.import({ trips: [common, trip('t', calls)] }, { source: 'two' })).toMatchObject({
+      published: 0,
+      differing: [],
+      ambiguous: [{ candidates: [{ train: '101' }] }],
+    });
+  });
+
+  it('follows the decision about a train that another complete feed has published', async () => {
+    const railway = new RailwayInMemory();
+    const [first, second] = [{ trips: [DIVIDING[0]!] }, { trips: [DIVIDING[1]!] }];
+    const decide = (name?: string): Promise<Tally> =>
+      railway.import(second, { source: 'two', decisions: new Map([['101', name]]) });
+    await railway.import(first, { source: 'one' });
+    expect(await decide('101')).toMatchObject({ differing: [{ run: { train: '101' } }], ambiguous: [] });
+    await decide();
+    expect(railway.on().map((run) => run.split(': ')[1])).toEqual(['A B C D', 'C E']);
+    const settled = { published: 0, differing: [], ambiguous: [], cancelled: [] };
+    expect(await railway.import(first, { source: 'one' })).toMatchObject(settled);
+    expect(await railway.import(second, { source: 'two' })).toMatchObject(settled);
+  });
 });
 
 describe('a train whose times change', () => {

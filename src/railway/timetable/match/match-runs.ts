@@ -202,7 +202,7 @@ class DayMatcher {
     const { ofFeed, ofPublished } = this.#pairs;
     const shifted = groupBy(
       this.#evidence.filter(
-        (each) => each.byNumber && each.feed.hasNumber && each.isNear && each.published.isOwn,
+        (each) => each.byNumber && each.feed.hasNumber && each.isNear && this.#mayChange(each),
       ),
       ({ published }) => [published],
     );
@@ -219,18 +219,16 @@ class DayMatcher {
   }
 
   #pairChanged(): void {
-    const { isWhole, source } = this.options;
+    const { isWhole } = this.options;
     const open = (test: (each: Evidence) => boolean): Evidence[] =>
-      this.#open().filter((each) => each.published.isOwn && (isWhole || each.byName) && test(each));
+      this.#open().filter((each) => this.#mayChange(each) && (isWhole || each.byName) && test(each));
     // A trip_id is evidence only if the feed has kept the ids of its other trains.
     const keepsIds = this.#balance('byNumber') > 0;
     this.#pairs.settle(
       open(({ feed, isNear, byNumber }) => isNear && byNumber && (feed.hasNumber || keepsIds)),
       costOf,
     );
-    // An extra train of another source resembles the regular ones, so similar times do not make it a train of this feed.
-    const mayBeOwn = ({ published }: Evidence): boolean => (published.summary.source ?? source) === source;
-    const near = open((each) => each.isNear && isLive(each) && isMostlySame(each) && mayBeOwn(each));
+    const near = open((each) => each.isNear && isLive(each) && isMostlySame(each) && this.#mayBeOwn(each));
     this.#pairs.settle(this.#withoutRivalNumbers(near), costOf);
     const close = this.#pairs.open(near);
     // Without any unchanged train, equal ids still count if they agree for every train in doubt.
@@ -245,6 +243,19 @@ class DayMatcher {
           open((each) => each[kind] && 1_000 * each.shiftS < DAY_MS - MOVED_MS_MAX),
           costOf,
         );
+  }
+
+  /** An extra train of another source resembles the regular ones, so similar times do not make it a train of this feed. */
+  #mayBeOwn({ published }: Evidence): boolean {
+    return (published.summary.source ?? this.options.source) === this.options.source;
+  }
+
+  /**
+   * Whether a train that differs from the run may be paired with it without a decision. A complete feed does not take the run of
+   * another source, because each source would then amend the run back to its own plan, and refund the passengers of the other.
+   */
+  #mayChange(each: Evidence): boolean {
+    return each.published.isOwn && (!this.options.isWhole || !isLive(each) || this.#mayBeOwn(each));
   }
 
   /** Removes the candidates that a number contradicts: if train 101 moved by an hour, the train near its old time may be another. */
