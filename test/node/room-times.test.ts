@@ -230,7 +230,7 @@ it('is replaced in one step, and is ended before its opening only with --sell-no
   const before = await settings();
   expect(await railkv(`${CREATE} --opens +1h`)).toContain('--replace');
   expect(await railkv('room end spring --yes')).toMatch(
-    /would sell its trains now.*\n.*--replace.*--sell-now/,
+    /would sell its trains now.*\n.*repeat the railkv room create command .* --replace.*--sell-now/,
   );
   const replace = `${CREATE} --opens 2026-12-01_23:00 --replace --yes`;
   await railkv(replace);

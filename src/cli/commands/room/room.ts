@@ -376,7 +376,7 @@ async function endRoom(
   if (!sellNow && invocation.terminal.now() < opensMs)
     throw new UsageError(
       `waiting room ${id} opens at ${dateAndTime(invocation.timezone, opensMs)}, and ending it would sell its trains now, without a queue`,
-      `to correct its settings: railkv room create ${shellWord(id)} --replace; to sell now, add --sell-now`,
+      'to correct its settings, repeat the railkv room create command with all its options and --replace; to sell now, add --sell-now',
     );
   if (!yes) await confirmLostQueue(id, 'ending', 'can then order at once', invocation);
   const ended = (await (await invocation.client()).rooms.end(id, invocation.call)) !== undefined;
