@@ -147,6 +147,38 @@ describe.skipIf(lacksBrowser)('in Chromium, the staff site', () => {
     await sees('Already checked');
   });
 
+  it("leads from tonight's train to one that was due before midnight, because its delay may be unreported", async () => {
+    const { reference } = await buy(runOf('E1', SECOND), 2, 'E11111111');
+    await skipTo(`${SECOND}T00:10`);
+    for (const [path, query] of [
+      ['/trains/run', runOf('E1', SECOND)],
+      ['/orders/order', { reference, ...ALICE }],
+    ] as const) {
+      await open(path, query);
+      expect(await page.locator('main').innerText()).toContain('Open the train of 30 Nov 23:12');
+    }
+    await sim.railway.tickets.cancelRun({
+      run: runOf('E1'),
+      reason: 'Storm',
+      sinceMs: sim.gateway.clock.wallMs(),
+    });
+    await sim.sleep(15_000);
+    await page.reload();
+    expect(await page.locator('main').innerText()).not.toContain('Another run');
+  });
+
+  it('shows the expected times of an order whose train is late past midnight', async () => {
+    const { reference } = await buy(runOf('E1'), 2, 'E11111111');
+    const late = { arrivalS: 3_600, departureS: 3_600 };
+    await sim.railway.tickets.setDelays(runOf('E1'), { stops: [late, late, late] });
+    await open('/orders/order', { reference, ...ALICE });
+    expect(await page.locator('.expected').allInnerTexts()).toEqual([
+      'Expected 1 Dec 00:12',
+      'Expected 1 Dec 00:54',
+    ]);
+    expect(await staff.faults()).toEqual([]);
+  });
+
   it('finds the order of a passenger on a night train with the date of the morning', async () => {
     const code = bookingCode((await buy(runOf('N7'), 2, 'E11111111')).orderId);
     await skipTo(`${SECOND}T00:14`);
@@ -178,6 +210,9 @@ describe.skipIf(lacksBrowser)('in Chromium, the staff site', () => {
     await sees(`¥${50 * states.filter((state) => state === 'refunded').length}.00`);
     await press('Cancel L1');
     await sees('This train is cancelled');
+    expect(
+      /applies from 30 Nov 23:30.*railkv run backdate/s.test(await page.locator('main').innerText()),
+    ).toBe(states.includes('sold'));
     await sim.sleep(5_000);
     for (const [at, { reference }] of orders.entries())
       expect((await sim.gateway.railkv.orders.get(reference, ALICE)).order.state).toBe(states[at]);

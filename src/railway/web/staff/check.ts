@@ -52,7 +52,7 @@ export async function showCheck(page: Page, railkv: RailkvClient): Promise<Respo
   const content = html`${trainHeading(page, train)}
 <div class="stack single">
 ${!travelsToday(travelOfRun(train), page.nowMs) && notice('warn', texts.notToday(page.format.date(departureDayOf(train.first))))}
-${await otherRunNotice(page, train, '/trains/check')}
+${await otherRunNotice(page, train.run, train.first.fromTimezone, '/trains/check')}
 <div id="verdict" role="status">${shown}</div>
 <video id="camera" aria-label="${texts.camera}" muted playsinline hidden></video>
 <button id="scan" class="button primary" data-next="${texts.scanNext}" data-stop="${texts.stopCamera}" hidden>${texts.scan}</button>

@@ -42,11 +42,11 @@ async function trainPage(page: Page, train: Train, failure?: RailkvError | strin
     ? html`<section class="card stack"><h2>${texts.trainIsCancelled}</h2>${
         train.adjusting
           ? html`<p>${texts.adjusting}</p><a class="button" href="${page.link(page.here)}">${texts.reload}</a>`
-          : effects && effectFacts(page, effects)
-      }</section>`
+          : effects && html`${effectFacts(page, effects)}<p class="hint">${texts.latestEffects}</p>`
+      }${sinceHint(page, train)}</section>`
     : page.may('dispatch') &&
       html`<div class="stack">${suspension && liftForm(page, train)}${delayForm(page, train, fault)}${cancelForm(page, train)}</div>`;
-  const content = html`${trainHeading(page, train)}${otherDayNotice(page, train)}${await otherRunNotice(page, train, '/trains/run')}
+  const content = html`${trainHeading(page, train)}${otherDayNotice(page, train)}${await otherRunNotice(page, train.run, train.first.fromTimezone, '/trains/run')}
 ${refusal && page.failure(refusal)}${saved && (page.query('changed') === 'no' ? notice('plain', texts.delayUnchanged) : notice('good', texts.delaySaved))}
 ${saved === 'kept' && notice('warn', texts.pastStopsKept)}${saved === 'moved' && notice('warn', texts.pastStopsMoved)}
 ${reason && notice('warn', texts.reason(reason))}
@@ -133,6 +133,18 @@ const effectFacts = ({ texts, format }: Page, { withdrawn, refunds }: AmendmentE
   html`<dl class="facts large">${fact(texts.orders, withdrawn.orders)}${fact(texts.passengerCount, withdrawn.passengers)}
 ${refunds.map(({ amount, currency }) => fact(texts.refundAmount, format.money(amount, currency)))}</dl>`;
 
+/** Shows from when a cancellation applies, and how to correct that time, if the train is taken to have reached a destination. */
+function sinceHint({ texts, format }: Page, train: Train): Html | false {
+  const sinceMs = train.amendments?.at(-1)?.sinceMs;
+  if (sinceMs === undefined) return false;
+  const { stopsReached } = progressAt(train, sinceMs);
+  const zone = train.stops[stopsReached - 1]?.timezone || train.timezone || 'UTC';
+  return (
+    stopsReached > 1 &&
+    html`<p>${texts.cancelledSince(format.moment(zone, sinceMs))} <code lang="en">railkv run backdate</code></p>`
+  );
+}
+
 /** The possible answers to the question how far a train came, each with its text and the time from which the train has not run. */
 function endings(page: Page, train: Train): { value: string; text: string; sinceMs: number }[] {
   const { texts, format, nowMs } = page;
@@ -193,7 +205,7 @@ export async function previewCancellation(
   const title = texts.cancelQuestion(label, format.date(departureDayOf(first)));
   const content = html`<form class="card stack single" method="post">${hidden('version', preview.planVersion)}
 <h1>${title}</h1><p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}<br>${texts.firstDeparture(departureText(page, first))}<br>${texts.reason(cancellation.reason)}${ending && html`<br>${ending.text}`}</p>
-${otherDayNotice(page, train)}${await otherRunNotice(page, train, '/trains/run')}${failure && page.failure(failure)}${effectFacts(page, preview)}
+${otherDayNotice(page, train)}${await otherRunNotice(page, train.run, train.first.fromTimezone, '/trains/run')}${failure && page.failure(failure)}${effectFacts(page, preview)}
 <p>${preview.notifies ? texts.buyersNotified : texts.buyersNotNotified} ${arrived > 0 && texts.arrivedKeepTickets(arrived)}</p>
 ${notice('warn', texts.cancellationIsFinal)}
 <div class="row actions"><button class="button primary danger">${texts.cancelNow(label)}</button><a class="button" href="${page.link('/trains/run', { ...run })}">${texts.keepTrain}</a></div>

@@ -10,6 +10,7 @@ import {
 } from '../../../client/index.js';
 import { addDays } from '../../../rules/dates.js';
 import { forwarded } from '../../../rules/orders/order-links.js';
+import { expectedMs } from '../../../rules/trains/expected-times.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
 import { statusOf as orderStatusOf, type TicketStatus, ticketStatusOf } from '../../sales/booking/status.js';
@@ -29,7 +30,7 @@ import { isMixed, STATES, statusName } from '../shop/parts/order-status.js';
 import { TEXTS_IN as SHOP_TEXTS_IN } from '../shop/texts/texts.js';
 import type { Html } from '../shop/view.js';
 import { attempt, fact, hiddenFields, type Page, type Query, reasonField, statusOf } from './page.js';
-import { trainKey } from './train.js';
+import { otherRunNotice, trainKey } from './train.js';
 
 const SEARCH_KINDS = ['byTicket', 'byDocument', 'byPassengerId'] as const;
 
@@ -180,6 +181,8 @@ export async function showOrder(page: Page, railkv: RailkvClient, failure?: Rail
   const sign = format.sign(names.signs(order));
   const hasRefund = order.tickets.some(({ state }) => state === 'refunded');
   const minutes = Math.floor(Math.max(order.delay?.departureS ?? 0, order.delay?.arrivalS ?? 0) / 60);
+  const time = (zone: string, plannedMs: number, delayS = 0): Html =>
+    html`${format.moment(zone, plannedMs)}${delayS > 0 && !order.withdrawn && html` <b class="expected">${texts.expected(format.moment(zone, expectedMs(plannedMs, delayS)))}</b>`}`;
   const content = html`<div class="row"><h1>${title}</h1>${stateBadge(page, order)}</div>
 ${hasRefund && outcome === 'refunded' && notice('good', texts.refundDone)}${hasRefund && outcome === 'repeated' && notice('plain', texts.refundRepeated)}
 ${hasRefund && outcome === 'changed' && notice('bad', texts.refundOfChanged)}${successorNotice(page, order)}${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
@@ -189,8 +192,8 @@ ${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.fre
 ${sign && html`<p class="hint">${sign}</p>`}
 <dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${shownTrainLabel(order)}</a>`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
-${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
-${ticketForm(page, order, view)}${checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, order, linked)}</div>
+${fact(texts.departs, time(view.fromZone, order.departureMs, order.delay?.departureS))}${fact(texts.arrives, time(view.toZone, order.arrivalMs, order.delay?.arrivalS))}</dl></section>
+${ticketForm(page, order, view)}${await checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, order, linked)}</div>
 <section class="card stack"><h2>${texts.payment}</h2>${payments(page, view, linked ?? [])}
 <dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, embed(referenceMarkup(order.reference)))}${fact(texts.buyer, order.buyer)}${order.soldBy && fact(texts.soldBy, order.soldBy)}</dl></section>
 </div>`;
@@ -205,7 +208,11 @@ function successorNotice(page: Page, { correctedBy: reference = '', buyer }: Lis
 }
 
 /** Offers a check of each valid ticket that has none. The conductor's page records it, and shows the verdict. */
-function checkForm(page: Page, order: ListedOrder, { tickets }: OrderView): Html | false {
+async function checkForm(
+  page: Page,
+  order: ListedOrder,
+  { tickets, fromZone }: OrderView,
+): Promise<Html | false> {
   const { texts, format, nowMs } = page;
   const buttons = tickets.flatMap(({ state, checked, passengerId }, at) =>
     state === 'sold' && !checked
@@ -217,7 +224,7 @@ function checkForm(page: Page, order: ListedOrder, { tickets }: OrderView): Html
   if (buttons.length === 0 || !page.may('check')) return false;
   const isToday = travelsToday(travelOfOrder(order), nowMs);
   return html`<form class="card stack" method="post" action="${page.link('/trains/check', { ...order.run })}"><h2>${texts.checkWithoutBarcode}</h2>${hiddenFields(addressOf(order))}
-${!isToday && notice('warn', texts.journeyNotToday)}<p class="hint">${texts.compareDocument}</p><div class="row actions">${buttons}</div></form>`;
+${!isToday && notice('warn', texts.journeyNotToday)}${await otherRunNotice(page, order.run, fromZone, '/trains/check')}<p class="hint">${texts.compareDocument}</p><div class="row actions">${buttons}</div></form>`;
 }
 
 /** Returns the order and all that are linked to it, or undefined if one cannot be read. */

@@ -87,6 +87,10 @@ export const TEXTS_IN = byLanguage({
     (date) => `查找${date}始发的列车`,
   ),
   otherRunOnItsWay: both('Another run of this train is on its way now.', '该车次另有一趟列车正在运行。'),
+  otherRunDue: both(
+    'Another run of this train leaves soon, or was due to arrive a short time ago.',
+    '该车次另有一趟列车即将始发，或按时刻应已于不久前到达。',
+  ),
   openRunOf: both(
     (when: string) => `Open the train of ${when}`,
     (when) => `查看${when}始发的列车`,
@@ -197,6 +201,15 @@ export const TEXTS_IN = byLanguage({
   ),
   keepTrain: both('Keep the train', '暂不停运'),
   trainIsCancelled: both('This train is cancelled', '本次列车已停运'),
+  latestEffects: both(
+    'If the time of the cancellation was corrected, these figures count only the orders that the last correction ended.',
+    '如停运时间曾被更正，以上数字仅包含最近一次更正所终止的订单。',
+  ),
+  cancelledSince: both(
+    (when: string) =>
+      `The cancellation applies from ${when}, so journeys that had ended by then are not refunded. If the train stopped earlier, correct the time with this command:`,
+    (when) => `停运自 ${when} 起生效，此前已结束的行程不予退款。如列车更早停运，请用以下命令更正时间：`,
+  ),
   adjusting: both('Its orders are being refunded.', '正在为相关订单退款。'),
 
   // Ticket checks and passenger lists

@@ -1,6 +1,6 @@
 /** What the pages of one train share: reading the run that the address names, its heading with the tabs, its status and its load. */
 
-import { RailkvError, type RunDetail } from '../../../client/index.js';
+import { RailkvError, type RunDetail, type RunKey } from '../../../client/index.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
 import { type NamedTrain, trainNameOf } from '../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../text/dates.js';
@@ -11,6 +11,8 @@ import {
   departureDayOf,
   type FirstDeparture,
   firstDepartureOf,
+  isCurrent,
+  isOnItsWay,
   leavesOnOtherDay,
 } from '../../sales/run-days.js';
 import { delayMinutesOf, seatsOf } from '../../sales/run-state.js';
@@ -56,18 +58,29 @@ export function otherDayNotice(page: Page, { first }: Train): Html | false {
   );
 }
 
-/** Leads to the run of this train that is on its way, if that is another one. @param path The page of that run. */
-export async function otherRunNotice(page: Page, train: Train, path: string): Promise<Html | false> {
+/**
+ * Leads to another run of this train on which staff may be working now, by the rule with which commands refuse `today`.
+ * @param zone The time zone that decides which date is today.
+ * @param path The page of that run.
+ */
+export async function otherRunNotice(
+  page: Page,
+  run: RunKey,
+  zone: string | undefined,
+  path: string,
+): Promise<Html | false> {
   const { texts, timetable, nowMs } = page;
-  const { line, train: id } = train.run;
-  const date = dateIn(train.first.fromTimezone ?? 'UTC', nowMs);
-  if (train.run.date !== date) return false;
-  const found = await attempt(timetable.runs({ line, date, text: id }));
+  const { line, train } = run;
+  const date = dateIn(zone ?? 'UTC', nowMs);
+  if (run.date !== date) return false;
+  const found = await attempt(timetable.runs({ line, date, text: train }));
   if (found instanceof RailkvError) return notice('warn', texts.linesMissing(line));
-  const [meant] = chooseRun(found.runs, { train: id, date, nowMs, isToday: true, onlyReads: true }).meant;
-  if (meant === undefined || meant.run.date === date) return false;
-  const link = html`<a href="${page.link(path, { ...meant.run })}">${texts.openRunOf(departureText(page, meant))}</a>`;
-  return notice('warn', html`${texts.otherRunOnItsWay} ${link}`);
+  const { meant } = chooseRun(found.runs, { train, date, nowMs, isToday: true, onlyReads: false });
+  const other = meant.find((each) => each.run.date !== date && !each.cancelled && isCurrent(each, nowMs));
+  if (other === undefined) return false;
+  const state = isOnItsWay(other, nowMs) ? texts.otherRunOnItsWay : texts.otherRunDue;
+  const link = html`<a href="${page.link(path, { ...other.run })}">${texts.openRunOf(departureText(page, other))}</a>`;
+  return notice('warn', html`${state} ${link}`);
 }
 
 /** The first cell of a row in a list: the name that passengers see, and the id if that differs. */
