@@ -11,6 +11,7 @@ describe('dates on the command line', () => {
   it.each([
     ['today', '2026-11-22'],
     ['tomorrow', '2026-11-23'],
+    ['yesterday', '2026-11-21'],
     ['+28d', '2026-12-20'],
     ['-1d', '2026-11-21'],
     ['+2w', '2026-12-06'],
@@ -20,7 +21,7 @@ describe('dates on the command line', () => {
     expect(parseDate(text, today)).toBe(date);
   });
 
-  it.each(['2026-02-29', '2026-13-01', '20261201', '28d', '+28', 'yesterday', '', '2026-12-01x'])(
+  it.each(['2026-02-29', '2026-13-01', '20261201', '28d', '+28', 'monday', '', '2026-12-01x'])(
     'refuses %j and says how a date is written',
     (text) => {
       expect(() => parseDate(text, today)).toThrow(UsageError);

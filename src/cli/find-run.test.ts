@@ -116,6 +116,13 @@ it('shows the train that is on its way, and names the other', async () => {
   expect(JSON.parse(out)).toMatchObject({ date: '2026-12-03', otherRuns: [{ date: '2026-12-04' }] });
 });
 
+it('calls a service date by that name, because a train at 24:30 does not travel on it', async () => {
+  const { err } = await atNight('passengers', '--train 11 --date today', '01:00');
+  expect(err).toContain('0 tickets on the run of the service date 2026-12-03');
+  expect(err).toContain('another train 11 has the service date 2026-12-04');
+  expect((await railkv('report --date 2026-12-03')).out).toContain('runs of the service date 2026-12-03');
+});
+
 it('counts a train as running before it leaves, after it was due, and while it is late', async () => {
   const codeAt = async (time: string, train = '701'): Promise<number> =>
     (await atNight('sale open', `--train ${train} --date today`, time)).code;

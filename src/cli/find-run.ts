@@ -13,6 +13,7 @@ import {
   isOnItsWay,
   leavesOnOtherDay,
   runsOfDay,
+  travelsOn,
 } from '../railway/sales/run-days.js';
 import { trainLabelOf } from '../rules/trains/train-names.js';
 import { CommandFailed } from '../text/command-failed.js';
@@ -122,14 +123,14 @@ export async function selectRun(
   const [first] = meant;
   const remaining = others.filter((each) => !leaving.includes(each));
   const flagsOf = (runs: readonly RunSummary[]): string => choices(runs, asked, nowMs);
-  const state = remaining.some((each) => isOnItsWay(each, nowMs))
-    ? 'is on its way now'
-    : `travels on ${date}`;
+  const remark = remaining.some((each) => isOnItsWay(each, nowMs))
+    ? `a train ${train} of another service date is on its way now`
+    : remaining.some((each) => travelsOn(each, { date, nowMs }))
+      ? `a train ${train} of another service date travels on ${date}`
+      : `another train ${train} has the service date ${date}`;
   const advice = [
     ...(leaving.length > 0 ? [`for a train that leaves on ${date}, use${flagsOf(leaving)}`] : []),
-    ...(remaining.length > 0
-      ? [`a train ${train} of another service date ${state}: to select it, use${flagsOf(remaining)}`]
-      : []),
+    ...(remaining.length > 0 ? [`${remark}: to select it, use${flagsOf(remaining)}`] : []),
   ].join('\n');
   if (first === undefined) {
     if (leaving.length === 0 && (await isArchivedDate(client, date, line, invocation)))

@@ -10,12 +10,13 @@ import { UsageError } from './usage-error.js';
 export function parseDate(text: string, today: string): string {
   if (text === 'today') return today;
   if (text === 'tomorrow') return addDays(today, 1);
+  if (text === 'yesterday') return addDays(today, -1);
   const relative = /^([+-]\d{1,5})([dw])$/.exec(text);
   if (relative !== null) return addDays(today, Number(relative[1]) * (relative[2] === 'w' ? 7 : 1));
   if (/^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDate(text)) return text;
   throw new UsageError(
     `'${text}' is not a valid date`,
-    'write a date as 2026-12-01, today, tomorrow, or days from today as +28d',
+    'write a date as 2026-12-01, today, tomorrow, yesterday, or days from today as +28d',
   );
 }
 

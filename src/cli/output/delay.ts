@@ -9,13 +9,17 @@ type Journey = Pick<Offer, 'from' | 'to' | 'departureMs' | 'arrivalMs'>;
 export const minutesLate = (delayS: number): string =>
   delayS === 0 ? 'on time' : `+${Math.ceil(delayS / 60)} min`;
 
-/** For example: `departs 09:25 (+25 min), arrives 13:58 (+10 min): signal failure (as of 08:40)`. */
+/**
+ * For example: `departs 09:25 (+25 min), arrives 13:58 (+10 min): signal failure (as of 08:40)`. A time has its date if that is
+ * not the day of the timetabled departure.
+ */
 export function describeDelay(journey: Journey, delay: JourneyDelay, standard: string): string {
   const [fromZone, toZone] = [journey.from.timezone ?? standard, journey.to.timezone ?? standard];
+  const moment = (zone: string, ms: number): string =>
+    `${dateIn(zone, ms) === dateIn(fromZone, journey.departureMs) ? '' : `${dateIn(zone, ms)} `}${timeIn(zone, ms)}`;
   const expected = (zone: string, plannedMs: number, delayS: number): string =>
-    `${timeIn(zone, expectedMs(plannedMs, delayS))} (${minutesLate(delayS)})`;
-  const day = dateIn(fromZone, delay.asOfMs);
-  const asOf = `${day === dateIn(fromZone, journey.departureMs) ? '' : `${day} `}${timeIn(fromZone, delay.asOfMs)}`;
+    `${moment(zone, expectedMs(plannedMs, delayS))} (${minutesLate(delayS)})`;
+  const asOf = moment(fromZone, delay.asOfMs);
   const departs = expected(fromZone, journey.departureMs, delay.departureS);
   const arrives = expected(toZone, journey.arrivalMs, delay.arrivalS);
   return `departs ${departs}, arrives ${arrives}${delay.reason ? `: ${delay.reason}` : ''} (as of ${asOf})`;

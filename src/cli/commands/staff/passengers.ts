@@ -242,7 +242,8 @@ async function resultOf(
   const shown = values.output === 'csv' ? orders : await translated(orders, invocation);
   const passengers = seated.map((each, at) => fieldsOf({ ...each, order: shown[at]! }, invocation.timezone));
   const held = passengers.filter(({ state }) => state === 'held').length;
-  const count = `${plural(passengers.length, 'ticket')} on ${date}${held > 0 ? `, ${held} of them only held` : ''}`;
+  const day = values.train === undefined ? date : `the run of the service date ${date}`;
+  const count = `${plural(passengers.length, 'ticket')} on ${day}${held > 0 ? `, ${held} of them only held` : ''}`;
   const mayBeDocument =
     passengers.length === 0 && values.document === undefined && looksLikeDocument(values.passenger);
   return {

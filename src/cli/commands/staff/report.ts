@@ -95,7 +95,8 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
   }
   const period = by === 'travel' ? { date } : { placedFromMs: day.fromMs, placedUntilMs: day.untilMs };
   const sales = await readRuns(line, invocation, (options) => reports.report({ ...options, ...period }));
-  const heading = by === 'travel' ? `travel on ${date}` : `orders placed on ${date} (${timezone})`;
+  const heading =
+    by === 'travel' ? `runs of the service date ${date}` : `orders placed on ${date} (${timezone})`;
   return {
     human: isCsv
       ? (perSeller ? sellersCsv : csvOf)(sales, invocation)
