@@ -1,7 +1,15 @@
 /** The types of the client that `connect` returns. This file holds only types and documentation. */
 
 import type { pb } from '../proto/index.js';
+import type { GroupChange, GroupChangeProgress } from './admin/change-group-types.js';
 import type { OperationsApi } from './admin/operations-api.js';
+import type {
+  CompactProgress,
+  NodeStatus,
+  NodeTraffic,
+  ScrubProgress,
+  ServiceStatus,
+} from './admin/status-types.js';
 import type {
   BuyerOption,
   CallOptions,
@@ -18,20 +26,7 @@ import type { MessagesApi } from './orders/messages-api.js';
 import type { OrdersApi } from './orders/orders-api.js';
 import type { PaymentsApi } from './orders/payments-api.js';
 import type { RoomsApi } from './orders/rooms-api.js';
-import type {
-  Cluster,
-  ClusterNode,
-  CompactProgress,
-  GroupChange,
-  GroupChangeProgress,
-  NodeProbe,
-  NodeStatus,
-  NodeTraffic,
-  Route,
-  RoutesQuery,
-  ScrubProgress,
-  ServiceStatus,
-} from './routing/cluster-types.js';
+import type { Cluster, ClusterNode, NodeProbe, Route, RoutesQuery } from './routing/cluster-types.js';
 import type { StaffApi } from './staff/staff-api.js';
 import type { Amendment, Backdating, Cancellation, SuspensionRequest } from './types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';

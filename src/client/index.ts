@@ -21,7 +21,9 @@ export {
 export { documentEnding, normalizeDocument } from '../rules/orders/passenger-document.js';
 export { passStanding } from '../rules/orders/room-pass.js';
 export { roomOfRun } from '../rules/orders/rooms.js';
+export type * from './admin/change-group-types.js';
 export type * from './admin/operations-api.js';
+export type * from './admin/status-types.js';
 export type * from './api.js';
 export type * from './call-options.js';
 export { formatAmount } from './currency.js';

@@ -1,6 +1,7 @@
 /** A simulated cluster with one line, and an administrator's SDK client. */
+
+import type { GroupChange } from '../../src/client/admin/change-group-types.js';
 import type { RailkvClient } from '../../src/client/index.js';
-import type { GroupChange } from '../../src/client/routing/cluster-types.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';

@@ -3,8 +3,8 @@
  * result.
  */
 import { afterEach, describe, expect, it } from 'vitest';
+import type { GroupChange } from '../../src/client/admin/change-group-types.js';
 import type { RailkvClient } from '../../src/client/index.js';
-import type { GroupChange } from '../../src/client/routing/cluster-types.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';

@@ -1,7 +1,7 @@
 /**
  * The members of a group according to its most recent healthy replica, and the changes that an administrator may make to them.
  */
-import type { GroupChange } from '../../src/client/routing/cluster-types.js';
+import type { GroupChange } from '../../src/client/admin/change-group-types.js';
 import { quorumSizes } from '../../src/raft/quorum-sizes.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { Cluster } from './cluster.js';

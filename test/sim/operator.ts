@@ -4,8 +4,8 @@
  * are entered in the simulator's record.
  */
 
+import type { GroupChange, GroupChangeProgress } from '../../src/client/admin/change-group-types.js';
 import type { RailkvClient } from '../../src/client/api.js';
-import type { GroupChange, GroupChangeProgress } from '../../src/client/routing/cluster-types.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { describeKey } from '../../src/rules/cluster/boundary.js';
 import type { Replication, RequestRecord } from './request-record.js';

@@ -6,7 +6,7 @@
 import { recoveryToWire } from '../../src/client/admin/cluster.js';
 import { resumeRecovered } from '../../src/client/admin/possible-losses.js';
 import { liftSalesStop } from '../../src/client/admin/sales-stop.js';
-import { nodeStatusFrom } from '../../src/client/routing/cluster-results.js';
+import { nodeStatusFrom } from '../../src/client/admin/status-results.js';
 import type { Chunk } from '../../src/ops/backup/group-file.js';
 import { encodeGroupFile } from '../../src/ops/backup/group-file.js';
 import { checkRanges } from '../../src/ops/backup/verify.js';

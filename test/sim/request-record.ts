@@ -7,7 +7,7 @@
  * never shown as superseded. A value stays allowed until a certain write begins after its own write has ended, so concurrent
  * requests and unknown outcomes leave several allowed values.
  */
-import type { GroupChange, GroupChangeProgress } from '../../src/client/routing/cluster-types.js';
+import type { GroupChange, GroupChangeProgress } from '../../src/client/admin/change-group-types.js';
 import { LEVEL_OF } from '../../src/proto/versions.js';
 import { describeChange } from '../../src/server/host/membership/group-change.js';
 import { hostRowOf } from '../../src/server/host/replica/host-row.js';

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { ADMIN } from '../../proto/services.js';
-import type { GroupChange } from '../routing/cluster-types.js';
 import { addressOf, type FakeCluster } from '../testing/fake-cluster.js';
 import { testClient } from '../testing/test-client.js';
+import type { GroupChange } from './change-group-types.js';
 
 const JINGHU = 7;
 const THREE: GroupChange = { kind: 'setAckQuorum', ackQuorum: 3 };

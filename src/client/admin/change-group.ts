@@ -12,9 +12,10 @@ import { makeRandomId } from '../delivery/request-id.js';
 import type { Deadline } from '../retry/deadline.js';
 import { callWithRetries } from '../retry/retrying.js';
 import { routeFrom } from '../routing/cluster-results.js';
-import type { GroupChange, GroupChangeProgress, Route } from '../routing/cluster-types.js';
+import type { Route } from '../routing/cluster-types.js';
 import { type LeaderPath, servedAt } from '../routing/leader-paths.js';
 import type { Placement } from '../routing/placement.js';
+import type { GroupChange, GroupChangeProgress } from './change-group-types.js';
 
 export interface ChangeRequest {
   readonly group: number;

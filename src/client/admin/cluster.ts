@@ -6,28 +6,23 @@ import type { ClusterApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
-import { chunkFrom, nodeStatusFrom, nodeTrafficFrom } from '../routing/cluster-results.js';
-import type {
-  Cluster,
-  ClusterNode,
-  CompactProgress,
-  GroupChange,
-  GroupChangeProgress,
-  NodeProbe,
-  NodeStatus,
-  NodeTraffic,
-  Route,
-  RoutesQuery,
-  ScrubProgress,
-  ServiceStatus,
-} from '../routing/cluster-types.js';
+import type { Cluster, ClusterNode, NodeProbe, Route, RoutesQuery } from '../routing/cluster-types.js';
 import { probeNode } from '../routing/node-probe.js';
 import type { Placement } from '../routing/placement.js';
 import type { ReplicaChunk } from '../types/export-types.js';
 import type { GatewayReport } from '../types/gateway-types.js';
 import type { RecoveryRequest } from '../types/recovery-types.js';
 import { changeGroup } from './change-group.js';
+import type { GroupChange, GroupChangeProgress } from './change-group-types.js';
 import { serviceStatus } from './service-status.js';
+import { chunkFrom, nodeStatusFrom, nodeTrafficFrom } from './status-results.js';
+import type {
+  CompactProgress,
+  NodeStatus,
+  NodeTraffic,
+  ScrubProgress,
+  ServiceStatus,
+} from './status-types.js';
 
 /** The timeout is long because a scan reads a whole replica, which may be large. */
 const SCAN_TIMEOUT_MS = 10 * 60_000;

@@ -4,8 +4,8 @@ import { type Method, MONITORING, NOTIFICATIONS, ORDERS, PAYMENTS } from '../../
 import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
-import { credentialReportFrom } from '../routing/cluster-results.js';
-import type { ServiceStatus } from '../routing/cluster-types.js';
+import { credentialReportFrom } from './status-results.js';
+import type { ServiceStatus } from './status-types.js';
 
 /**
  * Returns the status of one service process. If the process is too old to have the status call, this function sends it one probe

@@ -2,7 +2,7 @@
  * Changes of members, ack quorums and leaders, concurrently with other faults. A change counts as injected when a leader accepts
  * it. If it is refused before that, a new one is drawn for the group's current state.
  */
-import type { GroupChange } from '../../../src/client/routing/cluster-types.js';
+import type { GroupChange } from '../../../src/client/admin/change-group-types.js';
 import { type Carriers, ChangeDrawer } from '../members.js';
 import { SILENT } from '../operator.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
