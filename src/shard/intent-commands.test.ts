@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
 import { OPERATOR_RESULTS } from '../proto/placement-names.js';
 import { LEVEL_OF } from '../proto/versions.js';
-import { encodePlacementEntry } from './placement-entry.js';
 import { apply, applyBytes, bootstrapped, ENVELOPE, NODES } from './testing/machine.js';
+import { releasedEntry } from './testing/released-entries.js';
 
 it('new numbers for all groups win over an unrecorded change that is reported after them', () => {
   const machine = bootstrapped();
@@ -61,7 +61,7 @@ describe('the permission to lower an ack quorum', () => {
   function lowered(level: number) {
     const machine = bootstrapped();
     const propose = (command: pb.PlacementCommand.$Properties, recoveryEpoch = 0) =>
-      applyBytes(machine, encodePlacementEntry(command, { ...ENVELOPE, level, recoveryEpoch }));
+      applyBytes(machine, releasedEntry(command, { ...ENVELOPE, level, recoveryEpoch }));
     propose({ raiseLevel: { level, nodes: NODES.map(({ nodeId }) => ({ nodeId: nodeId!, level })) } });
     propose({ setReplication: { replicas: 3, ackQuorum: 1, all: true } });
     const group = () => machine.view.group(1)!;

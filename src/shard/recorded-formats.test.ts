@@ -7,11 +7,11 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
 import { lineKey } from '../proto/keys.js';
-import { entryFormat, formatsOf, levelToWire, PLACEMENT_FORMAT } from '../proto/versions.js';
-import { encodePlacementEntry } from './placement-entry.js';
+import { entryFormat, levelToWire, PLACEMENT_FORMAT } from '../proto/versions.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { anyCommand } from './testing/commands.js';
 import { applyBytes, BOOTSTRAP, ENVELOPE, line, MemoryBucket, machineOn, NODES } from './testing/machine.js';
+import { firstLevelOf, releasedEntry } from './testing/released-entries.js';
 
 /** The hashes from format 1 on. Never edit one to make the test pass. */
 const RECORDED = [
@@ -128,7 +128,7 @@ function hashOf(format: number): string {
   const store = new MemoryBucket();
   const machine = machineOn(store);
   const propose = (command: pb.PlacementCommand.$Properties, level: number, recoveryEpoch = 0): void => {
-    const data = encodePlacementEntry(command, { ...ENVELOPE, level, recoveryEpoch });
+    const data = releasedEntry(command, { ...ENVELOPE, level, recoveryEpoch });
     hash.update(data);
     if (entryFormat(data) > format) return;
     const answers = applyBytes(machine, data);
@@ -136,8 +136,7 @@ function hashOf(format: number): string {
     machine.flush();
     hash.update(store.dump().join());
   };
-  let level = 1;
-  while (formatsOf(level).placement < format) level += 1;
+  const level = firstLevelOf(format);
   const before = Math.max(1, level - 1);
   propose({ bootstrap: { ...BOOTSTRAP, level: levelToWire(before) } }, before);
   for (const command of script(machine)) propose(command, before);

@@ -3,8 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { COLUMNS_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT, TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { flatFee, RUN, STATIONS, setSale, T0 } from '../testing/commands.js';
+import { entryWriter } from '../testing/released-entry.js';
 import { commandProblem } from './command.js';
-import { CommandEntry, decodeCommandEntry } from './command-entry.js';
+import { decodeCommandEntry } from './command-entry.js';
 
 const text = fc.oneof(
   fc.constantFrom('p1', 'p2', '王小明', 'Łukasz', '🚄 7'),
@@ -58,7 +59,7 @@ function read(
   format: number,
   columns: boolean,
 ) {
-  const entry = new CommandEntry(format, 3);
+  const entry = entryWriter(format, 3);
   for (const { command, requestId, notAfterMs, caller, seller, maybeDone } of all) {
     const whole = { ...command, requestId, notAfterMs };
     const isPurchase = columns && whole.purchase && commandProblem(whole) === undefined;
@@ -105,7 +106,7 @@ describe('purchases in columns', () => {
 
   it('are not used for a caller whose name is too long, which is refused as before', () => {
     const command = { requestId: 'r', notAfterMs: T0, purchase: { run: RUN, class: 'second' } };
-    const entry = new CommandEntry(COLUMNS_ENTRY_FORMAT, 1);
+    const entry = entryWriter(COLUMNS_ENTRY_FORMAT, 1);
     entry.add({ caller: 'x'.repeat(129), seller: '' }, pb.Command.encode(command).finish(), false, command);
     const read = decodeCommandEntry(entry.encode({ timeMs: T0, latestMs: 0, nameDigest: false }));
     expect(read?.commands.map((each) => each.command)).toEqual([undefined]);

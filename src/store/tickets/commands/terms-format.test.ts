@@ -1,4 +1,5 @@
 /** Tests what entry format 11 changes, and that entries of format 10 have the same effect as before. */
+
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { KEY_RANGES_ENTRY_FORMAT, TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
@@ -15,10 +16,11 @@ import {
   report,
   T0,
 } from '../testing/commands.js';
+import { entryWriter } from '../testing/released-entry.js';
 import { encodeEntry, Replica } from '../testing/replica.js';
 import { reasonOf } from '../testing/sale.js';
 import { validateCommand } from './command.js';
-import { CommandEntry, decodeCommandEntry } from './command-entry.js';
+import { decodeCommandEntry } from './command-entry.js';
 
 const DEPARTURE_MS = T0 + 9 * 60 * MINUTE;
 const DAY_HOLD = { holdMs: 24 * 60 * MINUTE };
@@ -69,7 +71,7 @@ describe('the refund terms of an order', () => {
   });
 
   it('are ignored in an enveloped command of format 10, even if they are invalid', () => {
-    const entry = new CommandEntry(KEY_RANGES_ENTRY_FORMAT, 1);
+    const entry = entryWriter(KEY_RANGES_ENTRY_FORMAT, 1);
     const bytes = pb.Command.encode(hold('o', { refundTerms: flatFee(5) })).finish();
     entry.add({ caller: 'ann', seller: '' }, bytes, false, undefined);
     const decoded = decodeCommandEntry(entry.encode({ timeMs: T0, latestMs: 0, nameDigest: false }));

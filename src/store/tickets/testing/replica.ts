@@ -6,12 +6,12 @@ import { RowCache } from '../../state/row-cache.js';
 import type { GroupRange } from '../../state/state-machine.js';
 import { runBucket } from '../buckets.js';
 import { commandProblem } from '../commands/command.js';
-import { CommandEntry } from '../commands/command-entry.js';
 import type { Question } from '../reads/question.js';
 import type { Run } from '../runs/run.js';
 import { TicketMachine } from '../ticket-machine.js';
 import { RUN } from './commands.js';
 import { MemoryBuckets } from './memory-buckets.js';
+import { entryWriter } from './released-entry.js';
 
 export const WHOLE_RANGE: GroupRange = {
   start: new Uint8Array(),
@@ -133,7 +133,7 @@ export function encodeEntry(
   more: { readonly format?: number; readonly latestMs?: number; readonly notes?: boolean } = {},
 ): Uint8Array {
   const { format = ENTRY_FORMAT_MAX, latestMs = 0, notes = false } = more;
-  const entry = new CommandEntry(format, sent[0]?.rangeVersion ?? 1);
+  const entry = entryWriter(format, sent[0]?.rangeVersion ?? 1);
   for (const { command, caller = 'ann', maybeDone = false } of sent) {
     const isPurchase = command.purchase && commandProblem(command) === undefined;
     const bytes = pb.Command.encode(command).finish();
