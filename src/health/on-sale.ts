@@ -5,6 +5,7 @@
 
 import type { Line, RailkvClient, RunDetail, RunKey, Trip } from '../client/index.js';
 import { PRICED_JOURNEYS_MAX } from '../proto/order-limits.js';
+import { isInSaleWindow, saleClosesMs, saleOpensMs } from '../rules/trains/sale-window.js';
 import { plural } from '../text/format.js';
 
 /** The reasons why no ticket for a run can be bought, in the order in which a purchase would encounter them. */
@@ -89,17 +90,16 @@ export async function findBlocker(client: RailkvClient, search: SaleSearch): Pro
 
 /** Lists up to PRICED_JOURNEYS_MAX journeys of a run that are on sale and have a free seat at the boarding stop, or returns why there is none. */
 function tripsOnSale(detail: RunDetail, nowMs: number): Trip[] | Blocker {
-  const { run, dayStartMs, open, inventory, sale: { opensMs = 0, closesBeforeS = 0 } = {} } = detail;
+  const { run, dayStartMs, open, inventory, sale } = detail;
   const stops = detail.stops.map(({ station, departureS }, stop) => ({
     station,
     stop,
     leavesMs: dayStartMs + departureS * 1_000,
-    opensMs: typeof opensMs === 'number' ? opensMs : (opensMs[stop] ?? 0),
   }));
   const ahead = stops.slice(0, -1).filter(({ leavesMs }) => leavesMs > nowMs);
   if (ahead.length === 0) return 'departed';
-  const selling = ahead.filter(
-    (from) => from.opensMs <= nowMs && nowMs < from.leavesMs - closesBeforeS * 1_000,
+  const selling = ahead.filter(({ stop, leavesMs }) =>
+    isInSaleWindow(saleOpensMs(sale, stop), saleClosesMs(sale, leavesMs), nowMs),
   );
   if (!open || selling.length === 0) return 'closed';
   const seated = selling.filter(({ stop }) => inventory.some(({ free }) => (free[stop] ?? 0) > 0));

@@ -1,7 +1,9 @@
 /** Finds the waiting rooms that are not open when the sale of one of their runs opens, for example because of a wrong time zone. */
+
 import type { RailkvClient, RoomSettings, RunDetail } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
+import { saleOpensMs } from '../rules/trains/sale-window.js';
 import { unlessFailed } from './optional-check.js';
 import type { Problem } from './problem.js';
 import {
@@ -85,12 +87,12 @@ export async function roomProblems(
   return [...runProblems(room, runs, comparison), ...problemsOf(room, future, comparison)];
 }
 
-const openingsOf = ({ run, stops, timezone, sale: { opensMs = 0 } = {} }: RunDetail): Opening[] =>
+const openingsOf = ({ run, stops, timezone, sale }: RunDetail): Opening[] =>
   stops.slice(0, -1).flatMap((stop, at) =>
     stop.boarding === 'none'
       ? []
       : {
-          ms: typeof opensMs === 'number' ? opensMs : (opensMs[at] ?? 0),
+          ms: saleOpensMs(sale, at),
           timezone: stop.timezone || timezone,
           name: `${run.train} from ${stop.name || stop.station}`,
         },

@@ -220,7 +220,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
   }
 
   peersWallMs(): number {
-    return this.core.liveness.peersWallMs();
+    return this.core.liveness.clocks.peersWallMs();
   }
 
   /** Whether gRPC health should send the callers of typed services to another node. Call it periodically. */

@@ -6,6 +6,7 @@ import { DAY_MS } from '../../rules/dates.js';
 import { externalOf } from '../../rules/orders/external-sale.js';
 import { stationFromWire } from '../../rules/stations/stations.js';
 import { hashOfPlan } from '../../rules/trains/plan-hash.js';
+import { isInSaleWindow } from '../../rules/trains/sale-window.js';
 import { labelsOf } from '../../rules/trains/stop-labels.js';
 import { dayStartMs as serviceDayStartMs } from '../../rules/zone-offsets.js';
 import type { AsOf } from '../call-options.js';
@@ -58,7 +59,7 @@ export function offerFrom(offer: pb.TrainOffer, asOf: AsOf, nowMs: number): Offe
     departureMs: offer.departureMs,
     arrivalMs: offer.arrivalMs,
     timezone: offer.timezone,
-    open: offer.open && nowMs >= opensMs && (!closesMs || nowMs < closesMs),
+    open: offer.open && isInSaleWindow(opensMs, closesMs, nowMs),
     ...(opensMs && { opensMs }),
     ...(closesMs && { closesMs }),
     ...(offer.delay && { delay: journeyDelayFrom(offer.delay) }),

@@ -95,7 +95,7 @@ export class NodeAdminService implements AdminService {
         nodeId: peer.nodeId,
         silentMs: peer.silentMs,
         heard: peer.heard,
-        clockOffsetMs: peer.clockOffsetMs,
+        clockOffsetMs: Math.round(core.liveness.clocks.offsetMs(peer.nodeId)),
         condition: peer.heard ? conditionToWire(core.liveness.conditionOf(peer.nodeId).stated) : null,
         revertedNode: core.oldCopies.apartFrom(peer.nodeId) ?? '',
         oldCopy: core.oldCopies.isRefused(peer.nodeId),

@@ -63,7 +63,7 @@ export async function changePlacement<K extends Kind>(
     caller.id,
     command,
     deadline,
-    core.liveness.clusterWallMs(),
+    core.liveness.clocks.clusterWallMs(),
   );
   if (isOf(answer, kind)) return answer;
   if (answer.kind !== 'refused')

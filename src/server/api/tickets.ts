@@ -243,7 +243,7 @@ export class NodeTicketsService implements TicketsService {
       readResponse(core, request, deadlineMs, ({ machine }) => ({
         missing: () => missingPreview(machine, amend),
         read: () => ({
-          ...previewAmend(machine, amend, core.liveness.clusterWallMs(), core.view.level),
+          ...previewAmend(machine, amend, core.liveness.clocks.clusterWallMs(), core.view.level),
           notifies: core.checks.recordsOrderChanges,
         }),
       })),

@@ -23,7 +23,7 @@ export interface NodeView {
   /** Reports which nodes are reachable, whether their replicas respond, and whose clocks agree with this node's. */
   readonly liveness: Omit<
     PeerLiveness,
-    'expect' | 'forget' | 'heard' | 'ended' | 'sweep' | 'lasting' | 'notePlacementLeader'
+    'expect' | 'forget' | 'heard' | 'markExited' | 'sweep' | 'newLongOutages' | 'notePlacementLeader'
   >;
   /** This node's copy of the state of group 0. It may be out of date. */
   readonly view: PlacementView;

@@ -27,7 +27,7 @@ function takesPayments({ view, outbox, registry, placement }: LossCore, group: n
     placement?.machine.takesPayments === true ||
     (fares !== undefined && (fares.withFares.size > 0 || fares.othersAssumed)) ||
     // A group records its changes in the modes `notify` and `paid` alike, and only group 0 knows whether a line has fares.
-    (view.sales === 'open' ? state?.notes === true : !knowsFares) ||
+    (view.sales === 'open' ? state?.notifiesAll === true : !knowsFares) ||
     state?.hasPricesUnasked === true ||
     [...outbox.consumers.all].some((consumer) => consumer.subscribesTo('money'))
   );

@@ -148,7 +148,7 @@ export class NodeTypedService implements TypedService {
     // The client derives each command's expiry from the wall clock, and the leader rejects an expiry that is far from its own time.
     const clock: Clock = {
       monotonicMs: () => env.clock.monotonicMs(),
-      wallMs: () => liveness.clusterWallMs(),
+      wallMs: () => liveness.clocks.clusterWallMs(),
       after: (delayMs, run) => env.clock.after(delayMs, run),
       soon: (run) => env.clock.soon(run),
     };

@@ -17,6 +17,7 @@ import {
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
 import { boundaryOf } from '../../rules/cluster/boundary.js';
+import { saleOpensMs } from '../../rules/trains/sale-window.js';
 import { fromLatin1 } from '../latin1.js';
 import type { BucketId, Rows } from '../state/bucket.js';
 import { ROW_SHARED } from '../state/key-bytes.js';
@@ -35,7 +36,6 @@ import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX, ENTRY_LEAF_SWEEPS_MAX } fr
 import { replacedOrder } from './orders/link.js';
 import { heldUntilMs } from './orders/order.js';
 import { clarifyRefusal, refusal } from './refusals.js';
-import { opensAt } from './runs/sale-times.js';
 import { type SplitRows, TicketState, type TicketStateParts } from './ticket-state.js';
 
 export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
@@ -151,7 +151,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (this.#migrates(entry)) state.keys.migrateStep();
     // An entry that only migrates, sweeps or splits does not say whether buyers are notified.
     if (rules.hasLedger && !entry.migrateKeys && entry.sweep === undefined && entry.split === undefined)
-      state.setRecordsHistory(entry.notes);
+      state.setNotifiesAll(entry.notes);
     if (rules.hasRefundTerms) state.useTerms();
     state.markers.addAll(rules.markers);
     if (rules.countsRevisions && (state.keys.isMigrated || !state.ownsHashBuckets)) state.revisions.begin();
@@ -248,7 +248,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (run === undefined || inventory === undefined || from >= to || to > inventory.segments)
       return undefined;
     const timeMs = Math.max(nowMs, this.state.timeMs);
-    const isEarly = run.sale !== undefined && timeMs < opensAt(run.sale, from);
+    const isEarly = timeMs < saleOpensMs(run.sale, from);
     if (
       !isEarly &&
       run.seatsLeft(wanted.class ?? '', inventory, from, to) >= (wanted.passengers?.length ?? 0)

@@ -93,8 +93,8 @@ export class TicketState {
    * `TIME_ENTRY_FORMAT`, because older versions do not store it and all replicas must have the same clock row.
    */
   forgottenMs: number;
-  /** Whether orders record their changes so that buyers can be notified. */
-  notes = false;
+  /** Whether all orders record their changes so that buyers are notified. Entries and the ledger row store it as `notes`. */
+  notifiesAll = false;
   readonly markers = new FormatMarkers();
   readonly revisions = new Revisions();
   #rangeStart = '';
@@ -237,7 +237,7 @@ export class TicketState {
       } else if (key === ROW_REVISIONS) {
         this.revisions.adoptRow(value);
       } else if (key === ROW_LEDGER) {
-        this.notes = pb.GroupLedgerRow.decode(value).notes;
+        this.notifiesAll = pb.GroupLedgerRow.decode(value).notes;
         this.#hasLedger = true;
       } else if (!this.markers.adoptRow(key)) {
         this.groupLines.adoptRow(value);
@@ -346,7 +346,7 @@ export class TicketState {
   /** Records a change of a published run or of one of its orders. @returns the revision of that change */
   runChanged(run: Run): number {
     this.runs.touch(run);
-    run.revision = this.revisions.next(this.timeMs);
+    run.noteRevision(this.revisions.next(this.timeMs));
     return run.revision;
   }
 
@@ -393,13 +393,13 @@ export class TicketState {
 
   /** Whether the group has had orders with a price, although the sales mode is `open`. In the other modes, it cannot tell. */
   get hasPricesUnasked(): boolean {
-    return this.#hasLedger && !this.notes;
+    return this.#hasLedger && !this.notifiesAll;
   }
 
   /** Turns the recording of order changes on or off. */
-  setRecordsHistory(notes: boolean): void {
-    if (notes === this.notes) return;
-    this.notes = notes;
+  setNotifiesAll(notifiesAll: boolean): void {
+    if (notifiesAll === this.notifiesAll) return;
+    this.notifiesAll = notifiesAll;
     this.#hasLedger = true;
     this.#ledgerDirty = true;
   }
@@ -461,12 +461,12 @@ export class TicketState {
 
   /** Whether the buyer is notified of an order's changes. */
   notifies(hasPrice: boolean): boolean {
-    return this.notes || (hasPrice && this.keepsBooks);
+    return this.notifiesAll || (hasPrice && this.keepsBooks);
   }
 
   /** Whether an order records its changes. One with a price always does, because its refund fee depends on them. */
   recordsHistory(hasPrice: boolean): boolean {
-    return this.notes || (hasPrice && this.recordsFacts);
+    return this.notifiesAll || (hasPrice && this.recordsFacts);
   }
 
   /** Whether the group, or the group that it was split from, has applied an entry of `SHARED_GROUPS_ENTRY_FORMAT` while shared. */
@@ -585,7 +585,7 @@ export class TicketState {
   }
 
   #ledgerRow(): Uint8Array {
-    return pb.GroupLedgerRow.encode({ notes: this.notes }).finish();
+    return pb.GroupLedgerRow.encode({ notes: this.notifiesAll }).finish();
   }
 
   #clockRow(eventsFrom: number): Uint8Array {

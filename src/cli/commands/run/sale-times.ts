@@ -1,6 +1,8 @@
 /** `railkv sale times`: shows or sets when the sale of a run opens and closes. */
+
 import { type Command, Option } from '@commander-js/extra-typings';
 import type { RunDetail, SaleTimes } from '../../../client/index.js';
+import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { addExamples, type Cli } from '../../cli.js';
@@ -61,8 +63,8 @@ export function addSaleTimes(sale: Command, cli: Cli) {
 }
 
 /** The opening time of each stop. 0 means that the sale is open from publication. */
-const openingTimes = ({ stops }: RunDetail, { opensMs = 0 }: SaleTimes): number[] =>
-  stops.map((_, at) => (typeof opensMs === 'number' ? opensMs : (opensMs[at] ?? 0)));
+const openingTimes = ({ stops }: RunDetail, sale: SaleTimes): number[] =>
+  stops.map((_, at) => saleOpensMs(sale, at));
 
 /**
  * Applies the flags to the run's current sale times. An opening time for one station overrides an opening time for all stations,
@@ -98,7 +100,7 @@ function present(
   const { closesBeforeS = 0 } = times;
   const opens = openingTimes(detail, times);
   const stops = detail.stops.slice(0, -1).flatMap(({ station, name, departureS, boarding }, at) => {
-    const closesMs = dayStartMs + 1_000 * (departureS - closesBeforeS);
+    const closesMs = saleClosesMs(times, dayStartMs + 1_000 * departureS);
     return boarding === 'none'
       ? []
       : [{ station, name, zone: zoneAt(detail, at), opensMs: opens[at] ?? 0, closesMs }];

@@ -2,10 +2,12 @@
  * Gives the connection scan the largest party that can book each ride, so that a search plans once however many trains are full.
  * The values may lag behind the view. That cannot cause a wrong journey, because `LegCheck` checks every planned leg against the view.
  */
+
 import type { RunAvailability, RunKey, TrainSchedule, TripFares } from '../../../client/index.js';
 import { hasFare } from '../../../client/itineraries/leg-check.js';
 import { append } from '../../../env/lists.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
+import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { pairAt, TABLE_STOPS_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { DayIndex } from '../../sales/timetable/day-index.js';
 import type { DaySeats } from '../../sales/timetable/open-rides.js';
@@ -154,8 +156,8 @@ function partiesOf(
     return { parties: ALL_OPEN, untilMs };
   const { sale, classes, dayStartMs } = state;
   const isOnSale = stops.slice(0, -1).map(({ departureS }, stop) => {
-    const opensMs = sale?.opensMs[stop] ?? sale?.opensMs[0] ?? 0;
-    const closesMs = sale === undefined ? Infinity : dayStartMs + 1_000 * (departureS - sale.closesBeforeS);
+    const opensMs = saleOpensMs(sale, stop);
+    const closesMs = sale === undefined ? Infinity : saleClosesMs(sale, dayStartMs + 1_000 * departureS);
     const nextMs = opensMs > wallMs ? opensMs : closesMs;
     if (nextMs > wallMs) untilMs = Math.min(untilMs, nextMs);
     return opensMs > wallMs ? state.suspension === undefined : state.open && wallMs < closesMs;

@@ -3,6 +3,7 @@
 import { type Room, roomOfRun } from '../../../client/index.js';
 import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { departureDayOf } from '../../../rules/orders/rooms.js';
+import { isInSaleWindow, saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { offerIdOf } from '../../sales/ids.js';
 import { type PricedOffer, pricedClass, saleStateOf } from '../../sales/search/search.js';
@@ -71,10 +72,10 @@ export function offerWithoutId(
   if (lineName !== undefined) offer.lineName = lineName;
   if (headsign !== undefined) offer.headsign = headsign;
   if (sale !== undefined) {
-    const opensMs = sale.opensMs[from] ?? sale.opensMs[0] ?? 0;
+    const opensMs = saleOpensMs(sale, from);
     if (opensMs > 0) offer.opensMs = opensMs;
-    offer.closesMs = Math.max(1, offer.departureMs - 1_000 * sale.closesBeforeS);
-    offer.open &&= wallMs >= opensMs && wallMs < offer.closesMs;
+    offer.closesMs = saleClosesMs(sale, offer.departureMs);
+    offer.open &&= isInSaleWindow(opensMs, offer.closesMs, wallMs);
   }
   if (delays !== undefined) {
     const { stops: late, ...report } = delays;

@@ -70,7 +70,7 @@ export class CommandChecks {
         { retryAfterMs: 1_000 },
       );
     // The clock and the free space are judged now, because they can change between two ticks.
-    if (liveness.clockSuspect()) return this.#clockRefusal(replica);
+    if (liveness.clocks.isOwnSuspect()) return this.#clockRefusal(replica);
     return appendRefusal(this.node, replica);
   }
 
@@ -83,7 +83,7 @@ export class CommandChecks {
     const fault = `the clock of node ${config.nodeId} differs too much from its peers' clocks`;
     const hasSuccessor = raft.configuration.voters.some((voter) => {
       const node = members.get(voter)?.node ?? '';
-      return node !== config.nodeId && liveness.responds(node, group) && !liveness.isOff(node);
+      return node !== config.nodeId && liveness.responds(node, group) && !liveness.clocks.isPeerSuspect(node);
     });
     return hasSuccessor
       ? new RailkvError('NOT_LEADER', `${fault}, so it gives up leading group ${group}: try another node`)
@@ -192,12 +192,12 @@ export class CommandChecks {
   /**
    * Returns the reason why a purchase may not create a new order, or a confirmation may not sell a hold, if any. It does not apply to
    * the retry of a command that has run.
-   * @param notes whether all orders of the group record their changes. Only such a group can have a waiting room.
+   * @param notifiesAll whether all orders of the group record their changes. Only such a group can have a waiting room.
    * @throws RailkvError NO_LEADER if the node does not know the waiting rooms or the stop of sales yet, or as `checkLostTicket`
    */
   purchaseBlocker(
     replica: RunReplica,
-    notes: boolean,
+    notifiesAll: boolean,
     role: CallerRole,
     routed: pb.Routed.$Properties | null | undefined,
     command: pb.Command.$Properties,
@@ -210,7 +210,7 @@ export class CommandChecks {
     }
     if (confirm) return this.salesStop(meta);
     if (!purchase) return undefined;
-    if (notes && this.node.view.revision === 0)
+    if (notifiesAll && this.node.view.revision === 0)
       throw this.#placementUnknown('determine whether the run has a waiting room');
     const stop = this.salesStop(meta);
     if (stop) return stop;
@@ -291,7 +291,7 @@ export class CommandChecks {
     const { voters } = raft.configuration;
     const { liveness, config } = this.node;
     let agreeing = 0;
-    for (const voter of voters) if (liveness.agrees(members.get(voter)?.node ?? '')) agreeing += 1;
+    for (const voter of voters) if (liveness.clocks.agrees(members.get(voter)?.node ?? '')) agreeing += 1;
     return 2 * agreeing > voters.length ? timeMs + 2 * config.limits.clockOffsetMsMax : 0;
   }
 

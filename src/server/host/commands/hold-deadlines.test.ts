@@ -26,7 +26,11 @@ function group() {
     view: {},
     disk: { exhausted: false },
     host: { get: () => replica },
-    liveness: { responds: () => true, conditionOf: () => FIT, clockSuspect: () => clock.aheadMs > 0 },
+    liveness: {
+      responds: () => true,
+      conditionOf: () => FIT,
+      clocks: { isOwnSuspect: () => clock.aheadMs > 0 },
+    },
   };
   const deadlines = new HoldDeadlines(node as unknown as ExpiringNode);
   deadlines.tick([replica]);

@@ -63,7 +63,7 @@ export class HoldDeadlines {
     if (replica === undefined || !replica.isLeader) return;
     const { view } = this.node;
     const wait =
-      this.node.liveness.clockSuspect() ||
+      this.node.liveness.clocks.isOwnSuspect() ||
       replica.inFlight.unapplied > 0 ||
       cannotPause(view, replica) ||
       !canCommit(this.node.liveness, replica) ||

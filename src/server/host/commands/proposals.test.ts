@@ -221,7 +221,7 @@ describe('an entry', () => {
       isCurrentLeader: true,
       inFlight: { unapplied: 0 },
       meta: { ...META },
-      machine: { refusalWithoutLog: () => undefined, state: { notes: false } },
+      machine: { refusalWithoutLog: () => undefined, state: { notifiesAll: false } },
       activate: () => {},
       digestTurn,
       joinRound: () => true,

@@ -330,7 +330,7 @@ export class GroupChanges {
     const { env, liveness } = this.node;
     // Do not propose while this node's clock disagrees with its peers. The entry's timestamp advances the group's time, so a
     // clock that is ahead would make the group reject all later commands as expired.
-    if (open.ordered || liveness.clockSuspect()) return;
+    if (open.ordered || liveness.clocks.isOwnSuspect()) return;
     const order = { key: step.key, child: step.child, leader: replica.id };
     const settled = (): void => {
       open.ordered = false;

@@ -221,7 +221,7 @@ export class GroupRequests {
     const recorded = {
       ...request,
       direct: true,
-      timeMs: request.timeMs || Math.floor(this.node.liveness.clusterWallMs()),
+      timeMs: request.timeMs || Math.floor(this.node.liveness.clocks.clusterWallMs()),
       operatorId: 0,
       epoch: { ...epoch, confVersion: epoch.confVersion + 1 },
     };

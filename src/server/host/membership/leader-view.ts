@@ -77,7 +77,7 @@ export function rankOn(own: RankingNode, group: number, node: string): Rank {
     lost: !unreachable && !liveness.responds(node, group),
     unreachable,
     // A peer states its wrong clock only with its next heartbeat, and could be given a leadership before that.
-    can: condition.can.votes && liveness.isOff(node) ? NODE_FAULTS.clock : condition.can,
+    can: condition.can.votes && liveness.clocks.isPeerSuspect(node) ? NODE_FAULTS.clock : condition.can,
     behind: liveness.isSlow(node),
   });
 }

@@ -57,7 +57,7 @@ function stray() {
       isReachable: () => true,
       conditionOf: () => FIT,
       responds: (id: string) => id === 'n1' || !parts.damaged,
-      isOff: () => parts.off,
+      clocks: { isPeerSuspect: () => parts.off },
       isSlow: () => false,
       incarnation: () => 1,
     },

@@ -69,8 +69,8 @@ export class NodeTicker {
       env.log.warn({ peer: node }, 'peer is silent');
       wakeGroupsOf(host.replicas(), node);
     }
-    for (const node of liveness.lasting()) replaceLeadersOn(host.replicas(), node, liveness);
-    deposeWithout(host.replicas(), liveness.lost());
+    for (const node of liveness.newLongOutages()) replaceLeadersOn(host.replicas(), node, liveness);
+    deposeWithout(host.replicas(), liveness.longSilentPeers());
     deadlines.tick(host.awake);
     this.#diskTimeout.recordDelay(host.log.stalledMs, nowMs);
     host.tick(this.#diskTimeout.factor);
@@ -105,7 +105,7 @@ export class NodeTicker {
       placementRevision: view.revision,
       damagedGroups: [...damaged.keys()],
       sentMs: Math.max(1, Math.floor(nowMs)),
-      quick: liveness.isQuick(),
+      quick: liveness.hasQuickPeer(),
       ...heartbeatFields(condition),
       leadsPlacement,
     };

@@ -83,7 +83,7 @@ export class OwnCondition {
     this.#note('disk-slow', !hangs && nowMs < this.#slowUntilMs, nowMs);
     this.#note('disk-exhausted', this.disk.exhausted, nowMs);
     this.#note('disk-full', this.disk.full, nowMs);
-    this.#note('clock', liveness.clockSuspect(), nowMs);
+    this.#note('clock', liveness.clocks.isOwnSuspect(), nowMs);
     this.#note('node-slow', liveness.isSlowAlone(), nowMs);
     const { peers } = this.neighbours;
     const unreachable = peers.filter((peer) => !liveness.isInContact(peer));
@@ -97,8 +97,8 @@ export class OwnCondition {
       faults,
       syncMs,
       unreachable,
-      clockDiffers: peers.filter((peer) => liveness.disagrees(peer)),
-      clockAgrees: peers.filter((peer) => liveness.agrees(peer)),
+      clockDiffers: peers.filter((peer) => liveness.clocks.disagrees(peer)),
+      clockAgrees: peers.filter((peer) => liveness.clocks.agrees(peer)),
     };
     const reachesMore = (peer: NodeCondition): boolean =>
       (peer.stated?.unreachable.length ?? peers.length) < unreachable.length;

@@ -135,7 +135,7 @@ const acceptsFramesFrom = ({ view }: PeerCore, node: string): boolean =>
 
 /** Handles the exit of a peer's process. An exit is detected when its connections close and its machine refuses new ones. */
 function peerEnded({ env, host, liveness }: PeerCore, node: string): void {
-  if (!liveness.ended(node)) return;
+  if (!liveness.markExited(node)) return;
   env.log.warn({ peer: node }, 'peer process exited');
   replaceLeadersOn(host.replicas(), node, liveness);
   wakeGroupsOf(host.replicas(), node);

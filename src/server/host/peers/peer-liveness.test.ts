@@ -58,10 +58,10 @@ describe('peer liveness', () => {
 
   it('marks an exited peer unresponsive immediately, and reports it once', () => {
     const peers = watching();
-    expect(peers(0).ended('n2')).toBe(false);
+    expect(peers(0).markExited('n2')).toBe(false);
     peers(0).heard('n2', 1, beat());
-    expect(peers(50).ended('n2')).toBe(true);
-    expect(peers(60).ended('n2')).toBe(false);
+    expect(peers(50).markExited('n2')).toBe(true);
+    expect(peers(60).markExited('n2')).toBe(false);
     expect(peers(60).isUnavailable('n2', 7)).toBe(true);
     expect(peers(1_100).sweep()).toEqual([]);
     expect(peers(1_200).heard('n2', 1, beat())).toBe('heardAgain');
@@ -108,14 +108,14 @@ describe('peer liveness', () => {
   it('considers the clock of a peer suspect if it differs from most others', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat(3_600_000));
-    expect(peers(100).isOff('n2')).toBe(true); // with only two clocks, either may be the wrong one
+    expect(peers(100).clocks.isPeerSuspect('n2')).toBe(true); // with only two clocks, either may be the wrong one
     peers(0).heard('n3', 1, beat());
-    expect(peers(100).isOff('n2')).toBe(true);
-    expect(peers(100).isOff('n3')).toBe(false);
-    expect(peers(100, 3_600_000).isOff('n2')).toBe(false); // we are the one that is wrong
+    expect(peers(100).clocks.isPeerSuspect('n2')).toBe(true);
+    expect(peers(100).clocks.isPeerSuspect('n3')).toBe(false);
+    expect(peers(100, 3_600_000).clocks.isPeerSuspect('n2')).toBe(false); // we are the one that is wrong
     peers(0).heard('n4', 1, beat(-3_600_000));
-    expect(peers(100).isOff('n4')).toBe(true);
-    expect(peers(100).isOff('n3')).toBe(true); // of four clocks only two agree
+    expect(peers(100).clocks.isPeerSuspect('n4')).toBe(true);
+    expect(peers(100).clocks.isPeerSuspect('n3')).toBe(true); // of four clocks only two agree
   });
 
   it('does not count a peer as reachable for a frame of an older incarnation', () => {
@@ -135,43 +135,43 @@ describe('peer liveness', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat(60_000));
     peers(0).heard('n3', 1, beat(10));
-    expect(peers(0).clockSuspect()).toBe(false);
+    expect(peers(0).clocks.isOwnSuspect()).toBe(false);
     peers(0).heard('n3', 1, beat(-60_000));
     peers(0).heard('n3', 2, beat(-60_000));
-    expect(peers(0).clockSuspect()).toBe(true);
-    expect(peers(2_000).clockSuspect()).toBe(false);
+    expect(peers(0).clocks.isOwnSuspect()).toBe(true);
+    expect(peers(2_000).clocks.isOwnSuspect()).toBe(false);
   });
 
   it('counts a clock as agreeing only while its node is reachable', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat(0));
-    expect(peers(500).agrees('n2')).toBe(true);
-    expect(peers(500, 6_000).agrees('n2')).toBe(false);
-    expect(peers(1_000).agrees('n2')).toBe(false);
-    expect(peers(500).agrees('n3')).toBe(false);
+    expect(peers(500).clocks.agrees('n2')).toBe(true);
+    expect(peers(500, 6_000).clocks.agrees('n2')).toBe(false);
+    expect(peers(1_000).clocks.agrees('n2')).toBe(false);
+    expect(peers(500).clocks.agrees('n3')).toBe(false);
   });
 
   it('is not misled by heartbeats that came late', () => {
     const peers = watching(1_000);
     peers(0).heard('n2', 1, beat(-20));
     for (let late = 1; late <= 5; late += 1) peers(late).heard('n2', 1, beat(-9_000));
-    expect(peers(10).clockSuspect()).toBe(false);
+    expect(peers(10).clocks.isOwnSuspect()).toBe(false);
   });
 
   it('suspects our clock as soon as it steps, before any new heartbeat', () => {
     const peers = watching();
     for (let beats = 0; beats < 8; beats += 1) peers(beats).heard('n2', 1, beat(beats));
-    expect(peers(10).clockSuspect()).toBe(false);
-    expect(peers(10, 3_600_000).clockSuspect()).toBe(true);
-    expect(peers(10, -6_000).clockSuspect()).toBe(true);
+    expect(peers(10).clocks.isOwnSuspect()).toBe(false);
+    expect(peers(10, 3_600_000).clocks.isOwnSuspect()).toBe(true);
+    expect(peers(10, -6_000).clocks.isOwnSuspect()).toBe(true);
   });
 
   it('suspects our clock if it steps while no peer is reachable', () => {
     const peers = watching();
-    expect(peers(0, 60_000).clockSuspect()).toBe(false); // there is never a peer to compare with
+    expect(peers(0, 60_000).clocks.isOwnSuspect()).toBe(false); // there is never a peer to compare with
     peers(0).heard('n2', 1, beat(0));
-    expect(peers(20_000).clockSuspect()).toBe(false);
-    expect(peers(20_000, 60_000).clockSuspect()).toBe(true);
+    expect(peers(20_000).clocks.isOwnSuspect()).toBe(false);
+    expect(peers(20_000, 60_000).clocks.isOwnSuspect()).toBe(true);
   });
 
   it('accepts a step of our clock once it has been steady for longer than a leader outlives its peers', () => {
@@ -179,26 +179,26 @@ describe('peer liveness', () => {
     peers(0).heard('n2', 1, beat(0));
     for (let atMs = 20_000; atMs < 30_000; atMs += 100) peers(atMs, 60_000).sweep();
     for (let atMs = 30_000; atMs < 45_000; atMs += 100) peers(atMs, 120_000).sweep();
-    expect(peers(44_900, 120_000).clockSuspect()).toBe(true);
+    expect(peers(44_900, 120_000).clocks.isOwnSuspect()).toBe(true);
     peers(45_000, 120_000).sweep();
-    expect(peers(45_000, 120_000).clockSuspect()).toBe(false);
+    expect(peers(45_000, 120_000).clocks.isOwnSuspect()).toBe(false);
     peers(45_100, 120_000).heard('n2', 1, beat(45_100));
-    expect(peers(45_100, 120_000).clockSuspect()).toBe(true);
+    expect(peers(45_100, 120_000).clocks.isOwnSuspect()).toBe(true);
   });
 
   it('lets a node that is no voter speak for our clock, but not against it', () => {
     const peers = watching(undefined, (nodeId) => nodeId === 'n2');
     peers(0).heard('n3', 1, beat(60_000));
-    expect([peers(0).clockSuspect(), peers(0).disagrees('n3')]).toEqual([false, false]);
+    expect([peers(0).clocks.isOwnSuspect(), peers(0).clocks.disagrees('n3')]).toEqual([false, false]);
     peers(0).heard('n2', 1, beat(60_000));
-    expect(peers(0).clockSuspect()).toBe(true);
+    expect(peers(0).clocks.isOwnSuspect()).toBe(true);
     peers(0).heard('n4', 1, beat(0));
-    expect(peers(0).clockSuspect()).toBe(false);
+    expect(peers(0).clocks.isOwnSuspect()).toBe(false);
   });
 
   it('never doubts the clock of the only voter', () => {
     const peers = watching(undefined, () => false);
     peers(0).heard('n2', 1, beat(0));
-    expect(peers(20_000, 60_000).clockSuspect()).toBe(false);
+    expect(peers(20_000, 60_000).clocks.isOwnSuspect()).toBe(false);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The node's failure detector. For each peer it tracks reachability, the round-trip time, the clock offset and the incarnation (a
- * counter that increases at each start of the peer).
+ * The node's failure detector. For each peer it tracks reachability, the round-trip time and the incarnation (a counter that
+ * increases at each start of the peer). It passes the times in the heartbeats on to `PeerClocks`.
  *
  * Every pair of nodes exchanges heartbeats continuously, so quiesced groups need no heartbeats of their own. Those groups are
  * woken when a peer becomes unresponsive or restarts.
@@ -8,19 +8,18 @@
 
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
-import { isOutvoted } from '../../../rules/cluster/node-condition.js';
 import type { NodeConfig } from '../node-config.js';
 import { AdaptiveTimeout, factorFor } from './adaptive-timeout.js';
-import { ClockStep } from './clock-step.js';
 import { FIT, type NodeCondition } from './node-condition.js';
+import { PeerClocks } from './peer-clocks.js';
 
 interface Peer {
   heardMs: number | undefined;
   /** The highest incarnation from which a frame has arrived. */
   incarnation: number;
   silent: boolean;
-  /** True if the peer's current outage has already been reported by the method `lasting()`, which reports each long outage once. */
-  lasting: boolean;
+  /** True if `newLongOutages` has already reported the peer's current outage. */
+  isOutageReported: boolean;
   /**
    * The peer's monotonic time in its last heartbeat. That clock restarts with each process. The value is 0 for an older version
    * that does not send it, and undefined if the current process has sent no heartbeat yet.
@@ -39,12 +38,6 @@ interface Peer {
   condition: NodeCondition;
   /** The groups whose replica on the peer is corrupt, according to its last heartbeat. */
   damagedGroups: readonly GroupId[];
-  /**
-   * Samples for estimating the peer's clock offset, one for each recent heartbeat: the peer's wall clock minus our monotonic
-   * clock. They use our monotonic clock so that they stay valid if our wall clock jumps, which makes such a jump visible
-   * immediately. A delayed heartbeat can only lower a sample, so the highest sample is the most accurate.
-   */
-  readonly samples: number[];
 }
 
 export interface PeerView {
@@ -52,7 +45,6 @@ export interface PeerView {
   readonly heard: boolean;
   readonly silentMs: number;
   readonly incarnation: number;
-  readonly clockOffsetMs: number;
 }
 
 export interface Heartbeat {
@@ -69,7 +61,6 @@ export interface Heartbeat {
 
 export type PeerEvent = 'heardAgain' | 'newIncarnation' | undefined;
 
-const SAMPLES = 8;
 /**
  * A peer counts as slow once its adaptive timeout factor reaches this value. Above this value, the peer may also stay silent for
  * longer before it counts as unresponsive.
@@ -78,7 +69,7 @@ const SLOW = 2;
 /** A node transfers its leaderships away after being slower than most of its peers for this many election timeouts. */
 const SLOW_ALONE_TIMEOUTS = 5;
 /**
- * The method `lost()` reports a peer that has been silent for this many election timeouts. This is far longer than an election, even
+ * `longSilentPeers` reports a peer that has been silent for this many election timeouts. This is far longer than an election, even
  * on a busy machine.
  */
 const LOST_TIMEOUTS = 10;
@@ -93,8 +84,8 @@ const NO_PLACEMENT_TIMEOUTS = 3;
 const NO_CONTACT_TIMEOUTS = 3;
 
 export class PeerLiveness {
+  readonly clocks: PeerClocks;
   readonly #peers = new Map<string, Peer>();
-  readonly #clockStep: ClockStep;
 
   /** When this node last led group 0, or last exchanged heartbeats with its leader. */
   #placementLeaderMs: number;
@@ -107,20 +98,27 @@ export class PeerLiveness {
   readonly #silenceMs: number;
   /** The longest time between a peer receiving our heartbeat and echoing it in its next one. It is subtracted from round trips. */
   readonly #echoHeldMs: number;
-  readonly #clockOffsetMsMax: number;
 
   constructor(
     { nodeId, limits }: Pick<NodeConfig, 'nodeId' | 'limits'>,
     private readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>,
-    /** Whether a node is a voter of some group. Only such a node's clock can speak against another. */
-    private readonly isVoter: (nodeId: string) => boolean = () => true,
+    isVoter: (nodeId: string) => boolean = () => true,
   ) {
     this.#nodeId = nodeId;
     this.#placementLeaderMs = clock.monotonicMs();
     this.#silenceMs = limits.tickMs * limits.electionTicks;
     this.#echoHeldMs = limits.peerHeartbeatMs + limits.tickMs;
-    this.#clockOffsetMsMax = limits.clockOffsetMsMax;
-    this.#clockStep = new ClockStep(limits.clockOffsetMsMax, STEADY_CLOCK_TIMEOUTS * this.#silenceMs);
+    this.clocks = new PeerClocks(
+      nodeId,
+      clock,
+      {
+        ids: () => this.#peers.keys(),
+        isReachable: (peer, nowMs) => this.#missedMs(this.#peer(peer), nowMs) < 0,
+        isVoter,
+      },
+      limits.clockOffsetMsMax,
+      STEADY_CLOCK_TIMEOUTS * this.#silenceMs,
+    );
   }
 
   /** Records that a frame arrived from a peer. @returns whether the peer has restarted or has become reachable again */
@@ -132,7 +130,7 @@ export class PeerLiveness {
     const event: PeerEvent =
       peer.incarnation !== incarnation ? 'newIncarnation' : wasAway ? 'heardAgain' : undefined;
     if (peer.incarnation !== incarnation) {
-      peer.samples.length = 0;
+      this.clocks.forget(nodeId);
       peer.sentMs = undefined;
       peer.echoMs = Number.NEGATIVE_INFINITY;
       peer.tripMs = 0;
@@ -141,7 +139,7 @@ export class PeerLiveness {
     peer.incarnation = incarnation;
     peer.heardMs = nowMs;
     peer.silent = false;
-    peer.lasting = false;
+    peer.isOutageReported = false;
     if (heartbeat) {
       peer.damagedGroups = heartbeat.damagedGroups ?? [];
       peer.sentMs = heartbeat.sentMs ?? 0;
@@ -150,9 +148,7 @@ export class PeerLiveness {
       peer.condition = heartbeat.condition ?? FIT;
       const isAnswered = nowMs - peer.echoMs < NO_PLACEMENT_TIMEOUTS * this.#silenceMs * peer.timeout.factor;
       if (heartbeat.leadsPlacement && isAnswered) this.notePlacementLeader();
-      peer.samples.push(heartbeat.wallMs - nowMs);
-      if (peer.samples.length > SAMPLES) peer.samples.shift();
-      this.#clockStep.accept(nowMs, this.clock.wallMs());
+      this.clocks.record(nodeId, heartbeat.wallMs, nowMs);
     }
     return event;
   }
@@ -227,7 +223,7 @@ export class PeerLiveness {
   }
 
   /** True if at least one peer responds within the configured timeouts. A peer that only sends does not count. */
-  isQuick(): boolean {
+  hasQuickPeer(): boolean {
     return [...this.#peers.keys()].some(
       (nodeId) => this.timeoutFactor(nodeId) === 1 && this.isInContact(nodeId),
     );
@@ -264,7 +260,7 @@ export class PeerLiveness {
    */
   sweep(): string[] {
     const nowMs = this.clock.monotonicMs();
-    this.#clockStep.tick(nowMs, this.clock.wallMs());
+    this.clocks.tick(nowMs);
     const late = nowMs - (this.#sweptMs ?? nowMs) > this.#silenceMs / 2;
     this.#sweptMs = nowMs;
     this.#lateTurns = late ? this.#lateTurns + 1 : 0;
@@ -282,13 +278,13 @@ export class PeerLiveness {
    * Returns the peers that have stayed unresponsive for another election timeout after they were marked as such. That is too long
    * to be a mere pause of a busy process. Each peer is returned only once per outage. Call it after `sweep`.
    */
-  lasting(): string[] {
+  newLongOutages(): string[] {
     if (this.#lateTurns === 1) return [];
     const nowMs = this.clock.monotonicMs();
     const lasting: string[] = [];
     for (const [nodeId, peer] of this.#peers) {
-      if (!peer.silent || peer.lasting || this.#missedMs(peer, nowMs) < this.#silenceMs) continue;
-      peer.lasting = true;
+      if (!peer.silent || peer.isOutageReported || this.#missedMs(peer, nowMs) < this.#silenceMs) continue;
+      peer.isOutageReported = true;
       lasting.push(nodeId);
     }
     return lasting.sort();
@@ -298,7 +294,7 @@ export class PeerLiveness {
    * Marks a peer as unresponsive because its streams have closed and its port refuses connections.
    * @returns false if it already counted as unresponsive
    */
-  ended(nodeId: string): boolean {
+  markExited(nodeId: string): boolean {
     const peer = this.#peers.get(nodeId);
     if (peer?.heardMs === undefined || peer.silent) return false;
     peer.silent = true;
@@ -306,7 +302,7 @@ export class PeerLiveness {
   }
 
   /** Returns the peers that have been silent for so long that the other nodes must have elected leaders without them. */
-  lost(): ReadonlySet<string> {
+  longSilentPeers(): ReadonlySet<string> {
     const nowMs = this.clock.monotonicMs();
     const lost = new Set<string>();
     for (const [nodeId, peer] of this.#peers)
@@ -366,105 +362,14 @@ export class PeerLiveness {
     return this.#peers.get(nodeId)?.incarnation ?? 0;
   }
 
-  /**
-   * True if this node's wall clock cannot be trusted: it differs too much from more than half of the reachable peers, or it has
-   * just stepped while no peer was reachable. Such a node must not propose entries, because a timestamp far in the future would make
-   * every later command expire. A peer that is no voter counts only if it agrees, and a cluster's only voter never doubts its clock.
-   */
-  clockSuspect(): boolean {
-    const nowMs = this.clock.monotonicMs();
-    const wallMs = this.clock.wallMs();
-    let heard = 0;
-    let far = 0;
-    for (const [nodeId, peer] of this.#peers) {
-      if (peer.samples.length === 0 || this.#missedMs(peer, nowMs) >= 0) continue;
-      const isFar = Math.abs(offsetOf(peer, nowMs, wallMs)) > this.#clockOffsetMsMax;
-      if (isFar && !this.isVoter(nodeId)) continue;
-      heard += 1;
-      if (isFar) far += 1;
-    }
-    if (heard > 0) return isOutvoted(far, heard);
-    return this.#clockStep.hasStepped(nowMs, wallMs) && [...this.#peers.keys()].some(this.isVoter);
-  }
-
-  /**
-   * Returns the time by this node's wall clock, unless that clock is suspect. It then returns the median of the reachable peers'
-   * clocks or, if none is reachable, the time that our clock would show had it not stepped.
-   */
-  peersWallMs(): number {
-    const wallMs = this.clock.wallMs();
-    if (!this.clockSuspect()) return wallMs;
-    const nowMs = this.clock.monotonicMs();
-    const offsets = this.#withClocks()
-      .map((peer) => offsetOf(peer, nowMs, wallMs))
-      .sort((a, b) => a - b);
-    const medianMs = offsets[offsets.length >> 1];
-    return medianMs === undefined ? this.#clockStep.withoutStep(nowMs) : wallMs + medianMs;
-  }
-
-  /** Returns the best estimate of the time. It is `peersWallMs`, except that a single peer does not outvote this node's clock. */
-  clusterWallMs(): number {
-    return this.#withClocks().length === 1 ? this.clock.wallMs() : this.peersWallMs();
-  }
-
-  /** Returns the reachable peers whose clocks count for or against ours. */
-  #withClocks(): Peer[] {
-    return [...this.#peers].flatMap(([nodeId, peer]) =>
-      this.agrees(nodeId) || this.disagrees(nodeId) ? [peer] : [],
-    );
-  }
-
-  /** True if the node is reachable and its clock is within the allowed offset of ours. */
-  agrees(nodeId: string): boolean {
-    if (nodeId === this.#nodeId) return true;
-    const peer = this.#peers.get(nodeId);
-    if (peer === undefined || peer.samples.length === 0 || !this.isReachable(nodeId)) return false;
-    const offsetMs = offsetOf(peer, this.clock.monotonicMs(), this.clock.wallMs());
-    return Math.abs(offsetMs) <= this.#clockOffsetMsMax;
-  }
-
-  /** True if the node is a reachable voter, and its clock is known to differ from ours by more than the allowed offset. */
-  disagrees(nodeId: string): boolean {
-    return (
-      (this.#peers.get(nodeId)?.samples.length ?? 0) > 0 &&
-      this.isReachable(nodeId) &&
-      !this.agrees(nodeId) &&
-      this.isVoter(nodeId)
-    );
-  }
-
-  /**
-   * Estimates whether a peer considers its own clock suspect, before its next heartbeat can say so. That is the case if its clock differs too much from more than half
-   * of the other reachable nodes, including this one.
-   */
-  isOff(nodeId: string): boolean {
-    const nowMs = this.clock.monotonicMs();
-    const wallMs = this.clock.wallMs();
-    const peer = this.#peers.get(nodeId);
-    if (peer === undefined || peer.samples.length === 0) return false;
-    const offsetMs = offsetOf(peer, nowMs, wallMs);
-    let heard = 1;
-    let far = Math.abs(offsetMs) > this.#clockOffsetMsMax ? 1 : 0;
-    for (const [other, { samples }] of this.#peers) {
-      if (other === nodeId || samples.length === 0 || !this.isReachable(other)) continue;
-      const isFar = Math.abs(offsetOf({ samples }, nowMs, wallMs) - offsetMs) > this.#clockOffsetMsMax;
-      if (isFar && !this.isVoter(other)) continue;
-      heard += 1;
-      if (isFar) far += 1;
-    }
-    return isOutvoted(far, heard);
-  }
-
   view(): PeerView[] {
     const nowMs = this.clock.monotonicMs();
-    const wallMs = this.clock.wallMs();
     return [...this.#peers]
       .map(([nodeId, peer]) => ({
         nodeId,
         heard: this.#missedMs(peer, nowMs) < 0,
         silentMs: peer.heardMs === undefined ? 0 : Math.round(nowMs - peer.heardMs),
         incarnation: peer.incarnation,
-        clockOffsetMs: Math.round(offsetOf(peer, nowMs, wallMs)),
       }))
       .sort((a, b) => (a.nodeId < b.nodeId ? -1 : a.nodeId > b.nodeId ? 1 : 0));
   }
@@ -486,7 +391,7 @@ export class PeerLiveness {
         heardMs: undefined,
         incarnation: 0,
         silent: false,
-        lasting: false,
+        isOutageReported: false,
         sentMs: undefined,
         echoMs: Number.NEGATIVE_INFINITY,
         timeout: new AdaptiveTimeout(this.#silenceMs),
@@ -495,18 +400,9 @@ export class PeerLiveness {
         quick: false,
         condition: FIT,
         damagedGroups: [],
-        samples: [],
       };
       this.#peers.set(nodeId, peer);
     }
     return peer;
   }
-}
-
-/** Returns the peer's wall clock minus ours. */
-function offsetOf({ samples }: Pick<Peer, 'samples'>, nowMs: number, wallMs: number): number {
-  if (samples.length === 0) return 0;
-  let highest = Number.NEGATIVE_INFINITY;
-  for (const sample of samples) highest = Math.max(highest, sample); // a spread would box every number
-  return highest - (wallMs - nowMs);
 }

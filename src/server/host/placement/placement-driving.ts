@@ -63,7 +63,7 @@ export class PlacementDriving {
     if (placement === undefined || term === undefined) return;
     const { commands, orders } = decides
       ? this.#turn(placement, nowMs)
-      : this.driver.advance(nowMs, this.node.liveness.clusterWallMs());
+      : this.driver.advance(nowMs, this.node.liveness.clocks.clusterWallMs());
     for (const [node, list] of orders) this.#order(node, list);
     if (commands.length === 0) return;
     this.#writing = true;
@@ -87,7 +87,7 @@ export class PlacementDriving {
     const raise = this.#raiser.permit(this.versions.raise(machine.view, liveness));
     if (raise !== undefined) return { commands: [raise], orders: new Map() };
     if (machine.view.level < LEVEL_OF.operators) return { commands: [], orders: new Map() };
-    const { commands, orders } = this.driver.turn(nowMs, this.node.liveness.clusterWallMs());
+    const { commands, orders } = this.driver.turn(nowMs, this.node.liveness.clocks.clusterWallMs());
     const { command } = reconcile(
       meta.recoveryEpoch,
       machine,
@@ -124,7 +124,7 @@ export class PlacementDriving {
           '',
           command,
           deadlineMs,
-          this.node.liveness.clusterWallMs(),
+          this.node.liveness.clocks.clusterWallMs(),
         );
       } catch (error) {
         env.log.debug({ error: describe(error) }, 'placement command failed'); // the next turn decides again

@@ -30,7 +30,7 @@ export class RequestEntries {
       caller,
       { changeGroup: requestToWire(request) },
       deadlineMs,
-      liveness.clusterWallMs(),
+      liveness.clocks.clusterWallMs(),
     )
       .then(
         ({ kind }) => {

@@ -31,7 +31,11 @@ function quiet() {
     env: { ...testEnv(), clock: { monotonicMs: () => nowMs, wallMs: () => nowMs } },
     view: { level: 1 },
     host: { get: () => replica, replicas: () => [replica] },
-    liveness: { responds: () => true, conditionOf: () => FIT, clockSuspect: () => world.clockSuspect },
+    liveness: {
+      responds: () => true,
+      conditionOf: () => FIT,
+      clocks: { isOwnSuspect: () => world.clockSuspect },
+    },
   };
   const digests = new Digests(node as unknown as NodeView, { send: () => true });
   const sweepAfter = (ms: number): void => {

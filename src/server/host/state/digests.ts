@@ -127,7 +127,7 @@ export class Digests {
   /** Proposes an entry without commands that is a digest point. @returns whether the proposal was accepted */
   #proposeDigestPoint(replica: HostedReplica): boolean {
     const wallMs = Math.floor(this.node.env.clock.wallMs());
-    if (this.node.liveness.clockSuspect() || !canCommit(this.node.liveness, replica)) return false;
+    if (this.node.liveness.clocks.isOwnSuspect() || !canCommit(this.node.liveness, replica)) return false;
     const entry = replica.machine.expireEntry(wallMs, true);
     return replica.propose(pausing(this.node.view, replica, entry), NO_WAITER) === 'ok';
   }

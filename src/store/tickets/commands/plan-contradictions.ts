@@ -4,6 +4,7 @@
  */
 
 import { pb } from '../../../proto/index.js';
+import { saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { dayStartMs } from '../../../rules/zone-offsets.js';
 import type { Problem } from './field-rules.js';
 
@@ -59,11 +60,9 @@ function journeyProblem({ stops, sale, dayStartMs: startMs }: pb.Publish.$Proper
       field: 'stops',
       message: 'allow no journey: let passengers board at a stop before one at which they may alight',
     };
-  const opens = sale?.opensMs ?? [];
   const isEverOnSale = origins.some(
     ([at, { departureS }]) =>
-      (opens[at] ?? opens[0] ?? 0) <
-      (startMs ?? 0) + 1_000 * ((departureS ?? 0) - (sale?.closesBeforeS ?? 0)),
+      saleOpensMs(sale, at) < (startMs ?? 0) + 1_000 * ((departureS ?? 0) - (sale?.closesBeforeS ?? 0)),
   );
   return isEverOnSale
     ? undefined

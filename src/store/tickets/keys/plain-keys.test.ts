@@ -106,7 +106,7 @@ describe('the migration of plain keys', () => {
     replica.notes = true;
     replica.one(T0, put('a', '1'));
     step(replica);
-    expect(replica.machine.state.notes).toBe(true);
+    expect(replica.machine.state.notifiesAll).toBe(true);
   });
 });
 

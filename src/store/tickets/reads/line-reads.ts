@@ -3,6 +3,7 @@
 import { pb } from '../../../proto/index.js';
 import { addDays, daysAround } from '../../../rules/dates.js';
 import { nearDateFilter } from '../../../rules/trains/near-date.js';
+import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { labelJourney } from '../../../rules/trains/stop-labels.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBuckets } from '../buckets.js';
@@ -13,7 +14,7 @@ import { LIST_LIMIT_MAX } from '../limits.js';
 import { mayAlight, mayBoard } from '../run-plan.js';
 import { type LineIndex, patternOf, type RunDate, type Train, type Trip } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
-import { closesAt, opensAt, type SaleTimes } from '../runs/sale-times.js';
+import type { SaleTimes } from '../runs/sale-times.js';
 import { daysToDeparture } from '../runs/stop-clock.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import type { PreparedAnswer, Question } from './question.js';
@@ -111,8 +112,8 @@ class Offer {
       seatsTotal: published,
     }));
     const times = sale && {
-      opensMs: opensAt(sale, this.#from),
-      closesMs: closesAt(sale, run.presentPlan, this.#from),
+      opensMs: saleOpensMs(sale, this.#from),
+      closesMs: saleClosesMs(sale, run.presentPlan.departureMs(this.#from)),
     };
     // The encoder copies `$unknowns` verbatim, which splices in the journey that is already encoded.
     const offer = {

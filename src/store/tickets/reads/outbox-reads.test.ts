@@ -128,7 +128,7 @@ describe('pending notifications', () => {
     loadOwing(left, 'messages');
     loadOwing(right, 'messages');
     expect([owed(left, 'messages'), owed(right, 'messages')]).toEqual([[], ['a']]);
-    expect([left.machine.state.notes, right.machine.state.notes]).toEqual([true, true]);
+    expect([left.machine.state.notifiesAll, right.machine.state.notifiesAll]).toEqual([true, true]);
     right.send(T0, { command: told('a', 1), rangeVersion: 2 });
     expect(owed(right, 'messages')).toEqual([]);
   });
@@ -136,7 +136,7 @@ describe('pending notifications', () => {
   it('are recorded under a leader that has not yet learned the notification setting', () => {
     const replica = onSale();
     replica.apply(replica.machine.expireEntry(T0));
-    expect(replica.machine.state.notes).toBe(true);
+    expect(replica.machine.state.notifiesAll).toBe(true);
   });
 
   it('are dropped at the next change of the order once notifications are off', () => {

@@ -85,7 +85,7 @@ export class OpenRuns {
     }
     if (depth === 'orders') parts.cache.ordersLoaded(bucket);
     return parts.cache.miss(() => {
-      if (known !== undefined) known.table = openTable(parts, known);
+      if (known !== undefined) known.adoptTable(openTable(parts, known));
       const run = known ?? this.#keep(openRun(parts, bucket, depth));
       if (depth === 'scan') run?.cached?.demote();
       return depth !== 'orders' || run?.table !== undefined ? run : undefined;
@@ -109,7 +109,7 @@ export class OpenRuns {
     if (expected !== undefined && expected !== fingerprintOf(run))
       throw damage(`run ${run.train} ${run.date} does not have the rows that it had when it was evicted`);
     this.#runs.set(run.bucket, run);
-    run.cached = this.parts.cache.add({ weigh: () => run.shrink(), evict: () => this.#evict(run) });
+    run.adoptCacheEntry(this.parts.cache.add({ weigh: () => run.shrink(), evict: () => this.#evict(run) }));
     return run;
   }
 

@@ -82,7 +82,7 @@ export function openRun(parts: RunParts, bucket: BucketId, depth: RunDepth): Run
     const run = new Run(new PagedBucket(store, bucket), outbox);
     const head = readHead(store, run.rows);
     if (head === undefined || !openSeats(store, run, head)) return undefined;
-    if (depth === 'orders') run.table = openTable(parts, run, head);
+    if (depth === 'orders') run.adoptTable(openTable(parts, run, head));
     return run;
   });
 }
@@ -99,7 +99,7 @@ function openSeats(store: PagedStore, run: Run, head: pb.RunIndexHead): boolean 
   const waitlist = head.hasWaitlist ? read(ROW_WAITLIST) : undefined;
   if (!same(run.seatsDigest, head.seatsDigest)) return false;
   run.waitlist.adopt(waitlist);
-  run.lastHeldMs = head.lastHeldMs;
+  run.adoptLastHeldMs(head.lastHeldMs);
   if (plan === undefined) return true;
   const { segments } = plan;
   for (const [at, [name, layout]] of [...plan.layouts].entries()) {
@@ -179,7 +179,7 @@ export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Gene
   }
   checkInventory(run, rows);
   checkWaitlist(run, waiting);
-  run.table = new RequestTable(run.rows, parts.cache, index, last);
+  run.adoptTable(new RequestTable(run.rows, parts.cache, index, last));
   return run;
 }
 

@@ -9,7 +9,6 @@ import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
 import { RUN_INDEX_FORMAT } from '../../../proto/versions.js';
-import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { BucketId, PagedStore, RowKey } from '../../state/bucket.js';
 import { EMPTY_BUCKET, encodeBucketDigest, plusRow } from '../../state/bucket-digest.js';
 import type { Digest } from '../../state/digest.js';
@@ -17,11 +16,8 @@ import type { PagedBucket } from '../../state/paged-bucket.js';
 import { indexBucketOf } from '../../state/physical-key.js';
 import type { CacheEntry } from '../../state/row-cache.js';
 import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN, ROW_WAITLIST } from '../buckets.js';
-import { damage } from '../damage.js';
-import { type Delays, delaysFor, delaysOf } from '../delays.js';
 import { PRIMARY_KEPT_MS } from '../limits.js';
 import { exchangeSeats, FREEING, type Revision } from '../orders/adjustment.js';
-import { Effects } from '../orders/amendment-effects.js';
 import { borrowedSpan, stopBorrowing, takenSpans } from '../orders/borrowed-seats.js';
 import { lastPaidDepartureMs } from '../orders/link.js';
 import {
@@ -38,7 +34,6 @@ import {
   type TicketStatus,
 } from '../orders/order.js';
 import { orderKeptMs, type RetentionRules } from '../orders/order-retention.js';
-import type { Suspension } from '../orders/order-times.js';
 import { type GroupOutbox, pendingTasksOf } from '../orders/outbox.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
@@ -48,73 +43,36 @@ import { Blocks } from '../seats/blocks.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
 import { decodeRunRow } from './run-row.js';
-import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
+import { RunState } from './run-state.js';
 import { Waitlist } from './waitlist.js';
 
 /** The estimated memory use of a run, without its plan, inventories and orders. */
 const RUN_BYTES = 3_000;
 
-export class Run {
+export class Run extends RunState {
   readonly bucket: BucketId;
   readonly line: string;
   readonly train: string;
   readonly date: string;
-  plan: RunPlan | undefined;
-  closed = false;
-  sale: SaleTimes | undefined;
-  /**
-   * The progress of the pass that adjusts the orders to the latest amendment: the key of the last row that it has finished. Empty before
-   * the first row, and undefined after the last.
-   */
-  passCursor: RowKey | undefined;
-  /** The stage that the pass is in. See `stageOf`. */
-  passStage = FREEING;
-  /** What the latest amendment has done so far. Undefined if the run has never been amended. */
-  effects: Effects | undefined;
-  /** The latest report of delays. */
-  delays: Delays | undefined;
-  /** Like `passCursor`, for the pass that notifies buyers of a delay or a suspension. */
-  delayCursor: RowKey | undefined;
-  /** Whether a suspension has begun or ended since that pass was last completed, so that the change feed must deliver the live orders. */
-  suspensionChanged = false;
-  suspension: Suspension | undefined;
-  /** Whether a person has lifted a suspension that its source has not taken back yet. */
-  isSuspensionLifted = false;
-  /** When the last refund was recorded as paid out, or 0. */
-  refundedMs = 0;
-  /** The latest departure of an order to which an order of this run has forwarded money or was changed for a fee, or 0. */
-  linkedMs = 0;
-  /** Whether passengers of this run have a next leg to reach, so that any longer delay can concern them. */
-  hasConnections = false;
-  /** Whether the run is frozen for archiving. */
-  isSealed = false;
-  /** Whether the run is retired and still has rows. It then has neither a plan nor an inventory, and its orders must not be used. */
-  isDeleting = false;
   readonly classes = new Map<string, Inventory>();
   readonly blocks = new Blocks(this.classes, (className) => {
     this.#dirtyClasses.add(className);
-    this.#dirtyPlan = true;
+    this.isRowDirty = true;
   });
   readonly waitlist = new Waitlist();
   /** The hashes of the rows of the plan, the inventories and the waitlist. */
   readonly seatRows = new Map<RowKey, Digest>();
-  /** Undefined while the run is open only for queries. */
-  table: RequestTable | undefined;
-  /**
-   * An upper bound on the start times of the run's holds. It is used to detect holds in the future after the group's time was set
-   * back.
-   */
-  lastHeldMs = 0;
-  /** The revision of the last change since the run was opened, or 0. The line's index stores it: see `OpenRuns.updateLineIndexes`. */
-  revision = 0;
-  cached: CacheEntry | undefined;
+  #table: RequestTable | undefined;
+  #lastHeldMs = 0;
+  #revision = 0;
+  #cached: CacheEntry | undefined;
   readonly #dirtyClasses = new Set<string>();
-  #dirtyPlan = false;
 
   constructor(
     readonly rows: PagedBucket,
     private readonly outbox: Pick<GroupOutbox, 'changed'>,
   ) {
+    super();
     this.bucket = rows.id;
     const [line, train, date] = decodeKey(Buffer.from(rows.id, 'latin1')).components;
     this.line = line ?? '';
@@ -122,15 +80,54 @@ export class Run {
     this.date = date ?? '';
   }
 
+  /** Undefined while the run is open only for queries. */
+  get table(): RequestTable | undefined {
+    return this.#table;
+  }
+
+  /**
+   * An upper bound on the start times of the run's holds. It is used to detect holds in the future after the group's time was set
+   * back.
+   */
+  get lastHeldMs(): number {
+    return this.#lastHeldMs;
+  }
+
+  /** The revision of the last change since the run was opened, or 0. The line's index stores it: see `OpenRuns.updateLineIndexes`. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  get cached(): CacheEntry | undefined {
+    return this.#cached;
+  }
+
   get requests(): RequestTable {
-    return this.table ?? fail('the orders of a run were not opened before use');
+    return this.#table ?? fail('the orders of a run were not opened before use');
+  }
+
+  /** @param table undefined if the run's index has turned out to be invalid */
+  adoptTable(table: RequestTable | undefined): void {
+    this.#table = table;
+  }
+
+  adoptCacheEntry(entry: CacheEntry): void {
+    this.#cached = entry;
+  }
+
+  adoptLastHeldMs(lastHeldMs: number): void {
+    this.#lastHeldMs = lastHeldMs;
+  }
+
+  noteRevision(revision: number): void {
+    this.#revision = revision;
   }
 
   /** Drops decoded orders beyond the table's limit. @returns the approximate size in memory */
   shrink(): number {
     let bytes =
       RUN_BYTES +
-      (this.table?.shrink() ?? 0) +
+      (this.#table?.shrink() ?? 0) +
       (this.plan?.bytes ?? 0) +
       this.blocks.bytes +
       this.waitlist.bytes;
@@ -140,76 +137,12 @@ export class Run {
 
   // --- plan and sale ---
 
-  /** The plan of a run that is known to be published. */
-  get presentPlan(): RunPlan {
-    return this.plan ?? fail('a run without a plan was used');
-  }
-
-  /** Takes the plan, the sale and the state of the latest amendment from the run's stored row. */
+  /** Takes the run's state and its blocks from its stored row. */
   adoptRow(value: Uint8Array): RunPlan | undefined {
-    const {
-      plan,
-      closed,
-      sale,
-      blocks,
-      amendments,
-      pass,
-      effects,
-      delays,
-      delayPass,
-      refundedMs,
-      linkedMs,
-      hasConnections,
-      sealed,
-      deleting,
-      suspension,
-      suspensionLifted,
-    } = decodeRunRow(value);
-    this.isDeleting = deleting;
-    if (deleting) return undefined;
-    this.isSealed = sealed;
-    this.refundedMs = refundedMs;
-    this.linkedMs = linkedMs;
-    this.hasConnections = hasConnections;
-    this.suspension = suspension
-      ? { reason: suspension.reason ?? '', atMs: suspension.atMs ?? 0, sinceMs: suspension.sinceMs ?? 0 }
-      : undefined;
-    this.isSuspensionLifted = suspensionLifted;
-    this.passStage = pass?.stage ?? FREEING;
-    if (!plan) throw damage('a run row without a plan');
-    this.plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
-    this.closed = closed;
-    this.blocks.adopt(blocks);
-    this.sale = saleTimesOf(sale);
-    this.passCursor = pass ? toLatin1(pass.afterRow ?? new Uint8Array()) : undefined;
-    this.effects = effects ? new Effects(effects) : undefined;
-    this.delays = delays ? delaysOf(delays) : undefined;
-    this.delayCursor = delayPass ? toLatin1(delayPass.afterRow ?? new Uint8Array()) : undefined;
-    this.suspensionChanged = delayPass?.suspensionChanged === true;
+    const row = decodeRunRow(value);
+    this.adoptState(row);
+    if (!row.deleting) this.blocks.adopt(row.blocks);
     return this.plan;
-  }
-
-  #encodeRow(): Uint8Array {
-    if (this.isDeleting) return pb.RunRow.encode({ deleting: true }).finish();
-    const { closed, passCursor, delayCursor, suspensionChanged, presentPlan: plan } = this;
-    return pb.RunRow.encode({
-      plan: plan.publish,
-      closed,
-      planVersion: plan.version,
-      sale: this.sale ?? null,
-      blocks: [...this.blocks.all],
-      amendments: [...plan.amendments],
-      pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor), stage: this.passStage },
-      effects: this.effects?.describe() ?? null,
-      delays: this.delays ?? null,
-      delayPass: delayCursor === undefined ? null : { afterRow: fromLatin1(delayCursor), suspensionChanged },
-      refundedMs: this.refundedMs,
-      linkedMs: this.linkedMs,
-      hasConnections: this.hasConnections,
-      sealed: this.isSealed,
-      suspension: this.suspension ?? null,
-      suspensionLifted: this.isSuspensionLifted,
-    }).finish();
   }
 
   publish(publish: pb.Publish.$Properties): void {
@@ -219,11 +152,8 @@ export class Run {
 
   /** Switches to the next version of the plan, and starts the pass that adjusts the orders, if there are any. */
   amend(plan: RunPlan): void {
-    this.sale &&= saleTimesFor(this.sale, this.presentPlan, plan);
-    this.delays &&= delaysFor(this.delays, this.presentPlan, plan);
     this.waitlist.renumber((stop) => plan.indexOf(stop, this.presentPlan.version));
     this.#setPlan(plan);
-    this.effects = new Effects();
     if (plan.cancelled) this.setSuspension(undefined);
     this.setPassCursor(this.requests.orderRowsAfter('').next().done ? undefined : '', FREEING);
   }
@@ -234,8 +164,7 @@ export class Run {
       this.#dirtyClasses.add(name);
     }
     this.blocks.amend(this.plan ?? plan, plan);
-    this.plan = plan;
-    this.#dirtyPlan = true;
+    this.switchPlan(plan);
   }
 
   /** New inventories for a plan, with the seats that are taken now. @param released the blocks that count as ended */
@@ -253,57 +182,9 @@ export class Run {
     );
   }
 
-  get isAdjusting(): boolean {
-    return this.passCursor !== undefined;
-  }
-
   /** Whether any ticket has a seat that an amendment removed. */
   get hasDisplaced(): boolean {
     return [...this.classes.values()].some((each) => each.hasDisplaced);
-  }
-
-  /** Whether later entries have to visit the run's orders, for an amendment or for a delay. */
-  get hasPass(): boolean {
-    return this.passCursor !== undefined || this.delayCursor !== undefined;
-  }
-
-  setDelays(delays: Delays): void {
-    this.delays = delays;
-    this.#dirtyPlan = true;
-  }
-
-  setDelayCursor(cursor: RowKey | undefined, suspensionChanged = false): void {
-    this.delayCursor = cursor;
-    this.suspensionChanged = cursor !== undefined && (this.suspensionChanged || suspensionChanged);
-    this.#dirtyPlan = true;
-  }
-
-  setSuspension(suspension: Suspension | 'lifted' | undefined): void {
-    this.isSuspensionLifted = suspension === 'lifted';
-    this.suspension = suspension === 'lifted' ? undefined : suspension;
-    this.#dirtyPlan = true;
-  }
-
-  setPassCursor(cursor: RowKey | undefined, stage: number): void {
-    this.passStage = stage;
-    this.passCursor = cursor;
-    this.#dirtyPlan = true;
-  }
-
-  /** Returns `effects` for a caller that is about to change them. */
-  changeEffects(): Effects {
-    this.#dirtyPlan = true;
-    return this.effects ?? fail('orders were adjusted in a run that has no amendment');
-  }
-
-  setSale(open: boolean): void {
-    this.closed = !open;
-    this.#dirtyPlan = true;
-  }
-
-  setSaleTimes(sale: SaleTimes | undefined): void {
-    this.sale = sale;
-    this.#dirtyPlan = true;
   }
 
   /** How many seats of a class are on sale for a journey: the free seats, plus those reserved for passengers who board at `from`. */
@@ -321,34 +202,14 @@ export class Run {
 
   // --- retirement ---
 
-  noteRefund(nowMs: number): void {
-    this.refundedMs = nowMs;
-    this.#dirtyPlan = true;
-  }
-
-  /** Keeps the run from being archived while a refund for a train with this departure may need one of its orders. */
-  noteLinkedDeparture(departureMs: number): void {
-    if (departureMs <= this.linkedMs) return;
-    this.linkedMs = departureMs;
-    this.#dirtyPlan = true;
-  }
-
-  seal(): void {
-    this.isSealed = true;
-    this.#dirtyPlan = true;
-  }
-
   /** Drops the plan and the inventory. The run's row stays as a marker until `deleteRows` has deleted the orders. */
   retire(): void {
     for (const row of [...this.seatRows.keys()]) this.#delete(row);
-    this.plan = undefined;
-    this.revision = 0;
+    this.#revision = 0;
     this.classes.clear();
     this.blocks.adopt([]);
     this.#dirtyClasses.clear();
-    this.isSealed = false;
-    this.isDeleting = true;
-    this.#dirtyPlan = true;
+    this.beginDeletion();
   }
 
   /**
@@ -359,8 +220,7 @@ export class Run {
     const { deleted, left } = this.requests.deleteRows(max);
     if (left === 0) {
       this.#delete(ROW_RUN);
-      this.isDeleting = false;
-      this.#dirtyPlan = false;
+      this.endDeletion();
     }
     return { used: deleted, isEmpty: left === 0 };
   }
@@ -425,7 +285,7 @@ export class Run {
   }
 
   #noteHeldMs({ createdMs, money }: Order): void {
-    this.lastHeldMs = Math.max(this.lastHeldMs, createdMs, money?.lateMs ?? 0);
+    this.#lastHeldMs = Math.max(this.#lastHeldMs, createdMs, money?.lateMs ?? 0);
   }
 
   #noteTasks({ key, outcome: { order } }: OrderRecord): void {
@@ -440,8 +300,8 @@ export class Run {
    */
   restartFutureHolds(nowMs: number): readonly Order[] {
     const found: Order[] = [];
-    if (this.lastHeldMs <= nowMs) return found;
-    this.lastHeldMs = nowMs;
+    if (this.#lastHeldMs <= nowMs) return found;
+    this.#lastHeldMs = nowMs;
     for (const row of this.requests.rowsWith(({ holdMs }) => holdMs > 0))
       for (const record of this.requests.ordersOf(row)) {
         const { order } = record.outcome;
@@ -526,10 +386,8 @@ export class Run {
     this.#noteTasks(record);
     const linkedMs = order.links === undefined ? 0 : lastPaidDepartureMs(order.links);
     this.noteLinkedDeparture(linkedMs);
-    if (!this.hasConnections && (order.links?.[0]?.arriveByMs || order.links?.[0]?.transferTimes)) {
-      this.hasConnections = true;
-      this.#dirtyPlan = true;
-    }
+    if (!this.hasConnections && (order.links?.[0]?.arriveByMs || order.links?.[0]?.transferTimes))
+      this.noteConnections();
     const neededUntilMs = linkedMs > 0 ? linkedMs + PRIMARY_KEPT_MS : 0;
     const keptMs = orderKeptMs(order, rules);
     const untilMs = keptMs === undefined ? 0 : Math.max(record.notAfterMs, nowMs + keptMs, neededUntilMs);
@@ -545,7 +403,7 @@ export class Run {
 
   /** Writes the changed rows, and then the header of the run's index, which stores the resulting digest of the rows. */
   flush(store: PagedStore): void {
-    if (this.#dirtyPlan) this.#write(ROW_RUN, this.#encodeRow());
+    if (this.isRowDirty) this.#write(ROW_RUN, this.encodeRow(this.blocks));
     for (const name of this.#dirtyClasses) {
       const inventory = this.classes.get(name) ?? fail('a class that the run does not have was changed');
       this.#write(
@@ -557,7 +415,7 @@ export class Run {
     if (waitlist.isDirty && waitlist.size > 0) this.#write(ROW_WAITLIST, waitlist.encode());
     else if (waitlist.isDirty && this.seatRows.has(ROW_WAITLIST)) this.#delete(ROW_WAITLIST);
     waitlist.isDirty = false;
-    this.#dirtyPlan = false;
+    this.isRowDirty = false;
     this.#dirtyClasses.clear();
     const head: pb.RunIndexHead.$Properties = {
       ...this.requests.flush(),
@@ -565,7 +423,7 @@ export class Run {
       bucketDigest: encodeBucketDigest(this.rows.digest),
       seatsDigest: this.seatsDigest,
       held: [...this.classes.values()].flatMap(({ held }) => [...held]),
-      lastHeldMs: this.lastHeldMs,
+      lastHeldMs: this.#lastHeldMs,
       hasWaitlist: waitlist.size > 0,
     };
     const value = this.rows.digest.rows === 0 ? undefined : pb.RunIndexHead.encode(head).finish();

@@ -2,7 +2,9 @@
  * When the tickets of a run are on sale. No timer opens or closes a sale. Instead, the time of each purchase's log entry is
  * compared with the sale times, so they also take effect in a group that is quiesced (idle).
  */
+
 import type { pb } from '../../../proto/index.js';
+import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { RunPlan } from '../run-plan.js';
 
@@ -21,21 +23,15 @@ export function saleTimesOf(sale: pb.SaleTimes.$Properties | null | undefined): 
   return times.opensMs.length > 0 || times.closesBeforeS > 0 ? times : undefined;
 }
 
-/** When the sale opens for passengers who board at a stop, or 0 if it has no opening time. */
-export const opensAt = ({ opensMs }: SaleTimes, stop: number): number => opensMs[stop] ?? opensMs[0] ?? 0;
-
-export const closesAt = ({ closesBeforeS }: SaleTimes, plan: RunPlan, stop: number): number =>
-  Math.max(1, plan.departureMs(stop) - 1000 * closesBeforeS); // 0 would mean that there is no closing time
-
 export function refuseSaleTime(
   sale: SaleTimes,
   plan: RunPlan,
   stop: number,
   nowMs: number,
 ): Result | undefined {
-  const closesMs = closesAt(sale, plan, stop);
+  const closesMs = saleClosesMs(sale, plan.departureMs(stop));
   if (nowMs >= closesMs) return refuse('SALE_CLOSED', { closesMs: String(closesMs) });
-  const opensMs = opensAt(sale, stop);
+  const opensMs = saleOpensMs(sale, stop);
   if (nowMs >= opensMs) return undefined;
   const when = new Date(opensMs).toISOString();
   return refuseWith('NOT_YET_ON_SALE', `the sale for this journey opens at ${when}`, {

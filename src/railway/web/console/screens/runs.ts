@@ -3,6 +3,7 @@
 import { html } from 'hono/html';
 import type { ClassInventory, RunDetail, RunSummary } from '../../../../client/index.js';
 import { stopNameIn } from '../../../../rules/stations/shared-names.js';
+import { saleClosesMs, saleOpensMs } from '../../../../rules/trains/sale-window.js';
 import { trainLabelOf } from '../../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
 import { dateIn, timeIn } from '../../../../text/time-zones.js';
@@ -105,11 +106,9 @@ function saleState(
   if (suspension) return pill({ text: 'suspended', tone: 'bad' });
   const lastBoardingMs = dayStartMs + 1_000 * (stops.at(-2)?.departureS ?? 0);
   if (nowMs >= lastBoardingMs) return 'departed';
-  if (!open || nowMs >= lastBoardingMs - 1_000 * (sale?.closesBeforeS ?? 0))
+  if (!open || nowMs >= saleClosesMs(sale, lastBoardingMs))
     return pill({ text: 'sale closed', tone: 'warn' });
-  return nowMs < Math.min(...[sale?.opensMs ?? 0].flat().slice(0, stops.length - 1))
-    ? 'not on sale yet'
-    : 'on sale';
+  return stops.slice(0, -1).every((_, at) => nowMs < saleOpensMs(sale, at)) ? 'not on sale yet' : 'on sale';
 }
 
 /** Shows the sold seats of all classes on the segment that has the most. */

@@ -6,13 +6,13 @@
 import { fail } from '../../../../env/invariant.js';
 import type { pb } from '../../../../proto/index.js';
 import { payerLink, WAIT_CLOSES_BEFORE_MS, WAITERS_MAX } from '../../../../rules/orders/order-links.js';
+import { saleClosesMs } from '../../../../rules/trains/sale-window.js';
 import { PAID, sumOf } from '../../orders/money.js';
 import { HELD, isQueued } from '../../orders/order.js';
 import { stepFor } from '../../orders/order-states.js';
 import { type Result, refuseWith } from '../../refusals.js';
 import { isOrder, type OrderRecord } from '../../requests/request-record.js';
 import type { Run } from '../../runs/run.js';
-import { closesAt } from '../../runs/sale-times.js';
 import type { Demand, Waiter } from '../../runs/waitlist.js';
 import { companyOf } from '../../seats/closest-seats.js';
 import { catchUp } from '../amendment-pass.js';
@@ -51,7 +51,7 @@ function serveFitting(at: Applying, run: Run): void {
   if (plan.cancelled || run.closed || run.suspension || (run.isAdjusting && run.hasDisplaced)) return;
   const fits = ({ className, fromStop, toStop, preferences }: Demand): boolean =>
     run.seatsLeft(className, run.classes.get(className)!, fromStop, toStop) >= preferences.length &&
-    at.nowMs < (sale ? closesAt(sale, plan, fromStop) : plan.departureMs(fromStop));
+    at.nowMs < saleClosesMs(sale, plan.departureMs(fromStop));
   // Selling a quota's seat for a short journey frees the rest of that seat, so each round starts again at the first waiter.
   while (waitlist.hasAny(fits)) serve(at, run, waitlist.first(fits)!);
 }

@@ -1,0 +1,286 @@
+/**
+ * The state that a run stores in its own row: the plan, the sale, the progress of its passes, and the facts that archiving depends on.
+ * It changes only through methods that mark the row as dirty, so that no change can be lost when the run is evicted.
+ */
+
+import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
+import { fromLatin1, toLatin1 } from '../../latin1.js';
+import type { RowKey } from '../../state/bucket.js';
+import { damage } from '../damage.js';
+import { type Delays, delaysFor, delaysOf } from '../delays.js';
+import { FREEING } from '../orders/adjustment.js';
+import { Effects } from '../orders/amendment-effects.js';
+import type { Suspension } from '../orders/order-times.js';
+import { RunPlan } from '../run-plan.js';
+import type { Blocks } from '../seats/blocks.js';
+import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
+
+export abstract class RunState {
+  protected isRowDirty = false;
+  #plan: RunPlan | undefined;
+  #closed = false;
+  #sale: SaleTimes | undefined;
+
+  // The latest amendment.
+  #passCursor: RowKey | undefined;
+  #passStage = FREEING;
+  #effects: Effects | undefined;
+
+  // Delays and suspensions.
+  #delays: Delays | undefined;
+  #delayCursor: RowKey | undefined;
+  #suspensionChanged = false;
+  #suspension: Suspension | undefined;
+  #isSuspensionLifted = false;
+  #hasConnections = false;
+
+  // Archiving.
+  #refundedMs = 0;
+  #linkedMs = 0;
+  #isSealed = false;
+  #isDeleting = false;
+
+  get plan(): RunPlan | undefined {
+    return this.#plan;
+  }
+
+  get closed(): boolean {
+    return this.#closed;
+  }
+
+  get sale(): SaleTimes | undefined {
+    return this.#sale;
+  }
+
+  /**
+   * The progress of the pass that adjusts the orders to the latest amendment: the key of the last row that it has finished. Empty before
+   * the first row, and undefined after the last.
+   */
+  get passCursor(): RowKey | undefined {
+    return this.#passCursor;
+  }
+
+  /** The stage that the pass is in. See `stageOf`. */
+  get passStage(): number {
+    return this.#passStage;
+  }
+
+  /** What the latest amendment has done so far. Undefined if the run has never been amended. */
+  get effects(): Effects | undefined {
+    return this.#effects;
+  }
+
+  /** The latest report of delays. */
+  get delays(): Delays | undefined {
+    return this.#delays;
+  }
+
+  /** Like `passCursor`, for the pass that notifies buyers of a delay or a suspension. */
+  get delayCursor(): RowKey | undefined {
+    return this.#delayCursor;
+  }
+
+  /** Whether a suspension has begun or ended since that pass was last completed, so that the change feed must deliver the live orders. */
+  get suspensionChanged(): boolean {
+    return this.#suspensionChanged;
+  }
+
+  get suspension(): Suspension | undefined {
+    return this.#suspension;
+  }
+
+  /** Whether a person has lifted a suspension that its source has not taken back yet. */
+  get isSuspensionLifted(): boolean {
+    return this.#isSuspensionLifted;
+  }
+
+  /** When the last refund was recorded as paid out, or 0. */
+  get refundedMs(): number {
+    return this.#refundedMs;
+  }
+
+  /** The latest departure of an order to which an order of this run has forwarded money or was changed for a fee, or 0. */
+  get linkedMs(): number {
+    return this.#linkedMs;
+  }
+
+  /** Whether passengers of this run have a next leg to reach, so that any longer delay can concern them. */
+  get hasConnections(): boolean {
+    return this.#hasConnections;
+  }
+
+  /** Whether the run is frozen for archiving. */
+  get isSealed(): boolean {
+    return this.#isSealed;
+  }
+
+  /** Whether the run is retired and still has rows. It then has neither a plan nor an inventory, and its orders must not be used. */
+  get isDeleting(): boolean {
+    return this.#isDeleting;
+  }
+
+  /** The plan of a run that is known to be published. */
+  get presentPlan(): RunPlan {
+    return this.#plan ?? fail('a run without a plan was used');
+  }
+
+  get isAdjusting(): boolean {
+    return this.#passCursor !== undefined;
+  }
+
+  /** Whether later entries have to visit the run's orders, for an amendment or for a delay. */
+  get hasPass(): boolean {
+    return this.#passCursor !== undefined || this.#delayCursor !== undefined;
+  }
+
+  setDelays(delays: Delays): void {
+    this.#delays = delays;
+    this.isRowDirty = true;
+  }
+
+  setDelayCursor(cursor: RowKey | undefined, suspensionChanged = false): void {
+    this.#delayCursor = cursor;
+    this.#suspensionChanged = cursor !== undefined && (this.#suspensionChanged || suspensionChanged);
+    this.isRowDirty = true;
+  }
+
+  setSuspension(suspension: Suspension | 'lifted' | undefined): void {
+    this.#isSuspensionLifted = suspension === 'lifted';
+    this.#suspension = suspension === 'lifted' ? undefined : suspension;
+    this.isRowDirty = true;
+  }
+
+  setPassCursor(cursor: RowKey | undefined, stage: number): void {
+    this.#passStage = stage;
+    this.#passCursor = cursor;
+    this.isRowDirty = true;
+  }
+
+  /** Returns `effects` for a caller that is about to change them. */
+  changeEffects(): Effects {
+    this.isRowDirty = true;
+    return this.#effects ?? fail('orders were adjusted in a run that has no amendment');
+  }
+
+  setSale(open: boolean): void {
+    this.#closed = !open;
+    this.isRowDirty = true;
+  }
+
+  setSaleTimes(sale: SaleTimes | undefined): void {
+    this.#sale = sale;
+    this.isRowDirty = true;
+  }
+
+  noteRefund(nowMs: number): void {
+    this.#refundedMs = nowMs;
+    this.isRowDirty = true;
+  }
+
+  /** Keeps the run from being archived while a refund for a train with this departure may need one of its orders. */
+  noteLinkedDeparture(departureMs: number): void {
+    if (departureMs <= this.#linkedMs) return;
+    this.#linkedMs = departureMs;
+    this.isRowDirty = true;
+  }
+
+  seal(): void {
+    this.#isSealed = true;
+    this.isRowDirty = true;
+  }
+
+  protected noteConnections(): void {
+    this.#hasConnections = true;
+    this.isRowDirty = true;
+  }
+
+  /** Takes the first plan, or the next version. The sale times and the delays then move to the stops of that version. */
+  protected switchPlan(plan: RunPlan): void {
+    const before = this.#plan;
+    if (before !== undefined) {
+      this.#sale &&= saleTimesFor(this.#sale, before, plan);
+      this.#delays &&= delaysFor(this.#delays, before, plan);
+      this.#effects = new Effects();
+    }
+    this.#plan = plan;
+    this.isRowDirty = true;
+  }
+
+  protected beginDeletion(): void {
+    this.#plan = undefined;
+    this.#isSealed = false;
+    this.#isDeleting = true;
+    this.isRowDirty = true;
+  }
+
+  /** Call it once the row itself is deleted, so that it is not written again. */
+  protected endDeletion(): void {
+    this.#isDeleting = false;
+    this.isRowDirty = false;
+  }
+
+  /** Takes the plan, the sale and the state of the latest amendment from the run's stored row. */
+  protected adoptState(row: pb.RunRow): void {
+    const {
+      plan,
+      closed,
+      sale,
+      amendments,
+      pass,
+      effects,
+      delays,
+      delayPass,
+      refundedMs,
+      linkedMs,
+      hasConnections,
+      sealed,
+      deleting,
+      suspension,
+      suspensionLifted,
+    } = row;
+    this.#isDeleting = deleting;
+    if (deleting) return;
+    this.#isSealed = sealed;
+    this.#refundedMs = refundedMs;
+    this.#linkedMs = linkedMs;
+    this.#hasConnections = hasConnections;
+    this.#suspension = suspension
+      ? { reason: suspension.reason ?? '', atMs: suspension.atMs ?? 0, sinceMs: suspension.sinceMs ?? 0 }
+      : undefined;
+    this.#isSuspensionLifted = suspensionLifted;
+    this.#passStage = pass?.stage ?? FREEING;
+    if (!plan) throw damage('a run row without a plan');
+    this.#plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
+    this.#closed = closed;
+    this.#sale = saleTimesOf(sale);
+    this.#passCursor = pass ? toLatin1(pass.afterRow ?? new Uint8Array()) : undefined;
+    this.#effects = effects ? new Effects(effects) : undefined;
+    this.#delays = delays ? delaysOf(delays) : undefined;
+    this.#delayCursor = delayPass ? toLatin1(delayPass.afterRow ?? new Uint8Array()) : undefined;
+    this.#suspensionChanged = delayPass?.suspensionChanged === true;
+  }
+
+  protected encodeRow(blocks: Blocks): Uint8Array {
+    if (this.#isDeleting) return pb.RunRow.encode({ deleting: true }).finish();
+    const { closed, passCursor, delayCursor, suspensionChanged, presentPlan: plan } = this;
+    return pb.RunRow.encode({
+      plan: plan.publish,
+      closed,
+      planVersion: plan.version,
+      sale: this.#sale ?? null,
+      blocks: [...blocks.all],
+      amendments: [...plan.amendments],
+      pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor), stage: this.#passStage },
+      effects: this.#effects?.describe() ?? null,
+      delays: this.#delays ?? null,
+      delayPass: delayCursor === undefined ? null : { afterRow: fromLatin1(delayCursor), suspensionChanged },
+      refundedMs: this.#refundedMs,
+      linkedMs: this.#linkedMs,
+      hasConnections: this.#hasConnections,
+      sealed: this.#isSealed,
+      suspension: this.#suspension ?? null,
+      suspensionLifted: this.#isSuspensionLifted,
+    }).finish();
+  }
+}
