@@ -5,10 +5,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { TrainSchedule } from '../src/client/index.js';
+import { findItineraries } from '../src/railway/sales/planner/connection-scan.js';
+import { buildDayIndex } from '../src/railway/sales/planner/day-index.js';
+import { Network, type Timetable } from '../src/railway/sales/planner/network.js';
 import { DEFAULT_RULES } from '../src/railway/sales/rules/rules.js';
-import { findItineraries } from '../src/railway/sales/timetable/connection-scan.js';
-import { buildDayIndex } from '../src/railway/sales/timetable/day-index.js';
-import { Network, type Timetable } from '../src/railway/sales/timetable/network.js';
 import { readSource } from '../src/railway/timetable/publish/source.js';
 import { addDays } from '../src/rules/dates.js';
 import { count, developmentCommand } from '../test/command-line.js';

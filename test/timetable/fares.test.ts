@@ -3,8 +3,8 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { loadFares } from '../../src/railway/fares/fare-folder.js';
 import { Fares } from '../../src/railway/fares/fares.js';
+import { journeysOf } from '../../src/railway/fares/gtfs/fare-coverage.js';
 import { TimetableNames } from '../../src/railway/fares/timetable-names.js';
-import { journeysOf } from '../../src/railway/timetable/fares/fare-coverage.js';
 import { writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { type Feed, filesOf, RailwayInMemory } from './railway-in-memory.js';
 

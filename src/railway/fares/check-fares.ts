@@ -4,10 +4,10 @@
  */
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
-import { timedStops } from '../timetable/fares/fare-coverage.js';
 import { classKey } from './class-names.js';
 import type { PairFare, Position } from './fare-table.js';
 import type { Fares, Journey } from './fares.js';
+import { timedStops } from './gtfs/fare-coverage.js';
 
 export type Runs = Pick<RailkvClient['tickets'], 'run' | 'runs'>;
 

@@ -5,7 +5,7 @@
  * Amounts are integers in the currency's smallest unit. Each `at` is the location of a row, such as `fares.csv:3`.
  */
 
-export type { SoldFares } from '../timetable/fares/fare-rules.js';
+export type { SoldFares } from './gtfs/fare-rules.js';
 
 export interface FareTable {
   /** An ISO 4217 code. */

@@ -1,9 +1,9 @@
 /** Recognises GTFS feeds among fare files, and adds their fares to the fare table. */
 import { FileError } from '../../text/file-error.js';
-import { type FeedFares, readFeedFares } from '../timetable/fares/feed-fares.js';
 import { openFeed } from '../timetable/feed-source.js';
 import { TimetableError } from '../timetable/finding.js';
 import type { FareTable, SoldFares } from './fare-table.js';
+import { type FeedFares, readFeedFares } from './gtfs/feed-fares.js';
 
 /** The names of GTFS files that may be saved as .csv without being fare tables. In a feed's folder, every .txt file is GTFS too. */
 const GTFS_FILE =

@@ -5,11 +5,7 @@
 import { resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import type { SoldFares } from '../../../railway/fares/fare-table.js';
-import {
-  checkFeedFares,
-  type FareCoverage,
-  journeysOf,
-} from '../../../railway/timetable/fares/fare-coverage.js';
+import { checkFeedFares, type FareCoverage, journeysOf } from '../../../railway/fares/gtfs/fare-coverage.js';
 import { publishedIds } from '../../../railway/timetable/match/match-feed.js';
 import {
   exceededLimits,

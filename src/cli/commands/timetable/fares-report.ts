@@ -1,6 +1,6 @@
 /** Reports whether a GTFS feed has fares of its own, how many journeys they price, and what is left out. */
 
-import type { FareCoverage } from '../../../railway/timetable/fares/fare-coverage.js';
+import type { FareCoverage } from '../../../railway/fares/gtfs/fare-coverage.js';
 import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 

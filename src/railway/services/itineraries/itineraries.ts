@@ -4,9 +4,9 @@ import { SliceQueue } from '../../../edge/admission/slice-queue.js';
 import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
+import { Planner } from '../../sales/planner/planner.js';
+import { TimetableCache, type TimetableSource } from '../../sales/planner/timetable-cache.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
-import { Planner } from '../../sales/timetable/planner.js';
-import { TimetableCache, type TimetableSource } from '../../sales/timetable/timetable-cache.js';
 import type { Fault, HasFaults, ItinerariesService } from '../services.js';
 
 /** The searches wait in a queue, so that the orders of the same process never wait behind a burst of them. */

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { SeededRandom } from '../../../../test/sim/seeded-random.js';
 import { type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
 import { type Offer, RailkvError, type RunKey } from '../../../client/index.js';
-import { Planner } from '../../sales/timetable/planner.js';
+import { Planner } from '../../sales/planner/planner.js';
 
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 4);
 const STATIONS = [...'ABCDEFG'].map((code) => ({ code, name: `Halt ${code}` }));

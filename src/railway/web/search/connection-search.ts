@@ -11,10 +11,10 @@ import {
 import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { fail } from '../../../env/invariant.js';
 import { CHANGES_MAX } from '../../../rules/orders/itinerary-limits.js';
+import type { DayIndex } from '../../sales/planner/day-index.js';
+import type { DaySeats } from '../../sales/planner/open-rides.js';
+import { Planner } from '../../sales/planner/planner.js';
 import type { ItineraryList, ItineraryQuery, PricedOffer } from '../../sales/search/search.js';
-import type { DayIndex } from '../../sales/timetable/day-index.js';
-import type { DaySeats } from '../../sales/timetable/open-rides.js';
-import { Planner } from '../../sales/timetable/planner.js';
 import type { FollowedDate } from './followed-dates.js';
 import { FullHops } from './full-hops.js';
 import { findRidesOf, hasTables, type Ride, type TravelDate } from './line-runs.js';

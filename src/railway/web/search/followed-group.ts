@@ -2,7 +2,7 @@
 import type { AvailabilityCursor, GroupAvailability, Route, RunAvailability } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { DAY_MS } from '../../../rules/dates.js';
-import type { TimetableCache } from '../../sales/timetable/timetable-cache.js';
+import type { TimetableCache } from '../../sales/planner/timetable-cache.js';
 import type { FollowedDate, FollowedDates } from './followed-dates.js';
 import { LineRuns } from './line-runs.js';
 import type { RunChanges } from './run-changes.js';

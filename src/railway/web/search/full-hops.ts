@@ -9,8 +9,8 @@ import { append } from '../../../env/lists.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
 import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { pairAt, TABLE_STOPS_MAX } from '../../../rules/trains/stop-pairs.js';
-import type { DayIndex } from '../../sales/timetable/day-index.js';
-import type { DaySeats } from '../../sales/timetable/open-rides.js';
+import type { DayIndex } from '../../sales/planner/day-index.js';
+import type { DaySeats } from '../../sales/planner/open-rides.js';
 import type { SearchView } from './view.js';
 
 /** The least time between two updates of a date, because each new version makes the planner's cached results useless. */

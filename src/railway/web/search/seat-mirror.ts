@@ -10,7 +10,7 @@ import {
   RailkvError,
 } from '../../../client/index.js';
 import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
-import type { TimetableCache } from '../../sales/timetable/timetable-cache.js';
+import type { TimetableCache } from '../../sales/planner/timetable-cache.js';
 import type { Gateway } from '../gateway.js';
 import { orUndefined } from './background-read.js';
 import type { DateContents, FollowedDate, FollowedDates } from './followed-dates.js';

@@ -5,9 +5,9 @@ import { type KnownStation, matchStations } from '../../../client/tickets/search
 import { stationLinesFrom } from '../../../client/tickets/ticket-results.js';
 import { daysAround } from '../../../rules/dates.js';
 import { Catalogue } from '../../../rules/stations/station-catalogue.js';
+import type { CachedTimetable } from '../../sales/planner/timetable-cache.js';
 import { datesOfRuns, type LineDates } from '../../sales/search/no-trains.js';
 import { type Place, placeOf } from '../../sales/search/places.js';
-import type { CachedTimetable } from '../../sales/timetable/timetable-cache.js';
 
 const PLACES_BYTES_MAX = 16 * 1_024 * 1_024;
 const STATION_BYTES = 1_024;

@@ -4,7 +4,7 @@ import { SearchWorld } from '../../../../test/web/search-world.js';
 import { RailkvError } from '../../../client/index.js';
 import { trainKey } from '../../../proto/keys.js';
 import { addDays } from '../../../rules/dates.js';
-import { TimetableCache } from '../../sales/timetable/timetable-cache.js';
+import { TimetableCache } from '../../sales/planner/timetable-cache.js';
 import { Catalogue } from '../sales/catalogue.js';
 import { LineRuns } from './line-runs.js';
 import { BURST_S, READS_PER_SECOND } from './read-budget.js';

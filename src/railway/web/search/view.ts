@@ -9,7 +9,7 @@ import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
 import { isCalendarDate } from '../../../text/dates.js';
-import { type CachedTimetable, TimetableCache } from '../../sales/timetable/timetable-cache.js';
+import { type CachedTimetable, TimetableCache } from '../../sales/planner/timetable-cache.js';
 import type { Gateway } from '../gateway.js';
 import { orUndefined } from './background-read.js';
 import { FareHandover } from './fare-handover.js';

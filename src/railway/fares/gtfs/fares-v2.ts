@@ -8,8 +8,8 @@
 import { plural } from '../../../text/format.js';
 import { columnName } from '../../../text/table-form.js';
 import { wholeNumber } from '../../../text/whole-number.js';
-import type { FeedSource } from '../feed-source.js';
-import { TimetableError } from '../finding.js';
+import type { FeedSource } from '../../timetable/feed-source.js';
+import { TimetableError } from '../../timetable/finding.js';
 import {
   conditionColumns,
   entryOf,

@@ -1,7 +1,7 @@
 /** Checks how many journeys of an import the feed's own fares price, so that the import can say what is left out. */
 import type { RunPlan } from '../../../client/index.js';
-import { TimetableError } from '../finding.js';
-import type { TimetablePlan } from '../timetable-plan.js';
+import { TimetableError } from '../../timetable/finding.js';
+import type { TimetablePlan } from '../../timetable/timetable-plan.js';
 import type { SoldFares } from './fare-rules.js';
 import { type FeedFares, readFeedFares } from './feed-fares.js';
 

@@ -3,9 +3,9 @@ import { currencyDigits } from '../../../client/currency.js';
 import { decimalNumber } from '../../../text/decimal.js';
 import type { CsvRow } from '../../../text/table.js';
 import { columnName } from '../../../text/table-form.js';
-import { type CsvColumns, readTable } from '../csv-table.js';
-import type { FeedSource } from '../feed-source.js';
-import { Findings } from '../finding.js';
+import { type CsvColumns, readTable } from '../../timetable/csv-table.js';
+import type { FeedSource } from '../../timetable/feed-source.js';
+import { Findings } from '../../timetable/finding.js';
 
 /** A journey on one trip, in the feed's own ids. */
 export interface Leg {

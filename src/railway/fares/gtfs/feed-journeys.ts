@@ -2,20 +2,20 @@
  * Finds the GTFS trips that correspond to a journey on a published train. GTFS fares depend on the route and the platforms, which
  * the cluster does not store, so they must be looked up in the feed.
  *
- * This is the reverse of the matcher (../match/), and weighs the evidence in the same order: the times, then the number, then the
+ * This is the reverse of the matcher (`timetable/match/`), and weighs the evidence in the same order: the times, then the number, then the
  * line. A station is found by the name under which an import has registered it. The search works without knowing the options of
  * the import, and also while the feed is newer than the last import.
  */
 import { foldName, isAlike } from '../../../rules/stations/station-names.js';
 import { dayStartMs } from '../../../rules/zone-offsets.js';
 import { dateIn } from '../../../text/time-zones.js';
-import type { FeedSource } from '../feed-source.js';
-import { Findings } from '../finding.js';
-import { groupBy } from '../group-by.js';
-import { NEAR_S, publishedNumbers } from '../match/similarity.js';
-import { readAgencies, readRoutes } from '../routes.js';
-import { type FeedStation, readStations } from '../stations.js';
-import { TrainLines } from '../train-lines.js';
+import type { FeedSource } from '../../timetable/feed-source.js';
+import { Findings } from '../../timetable/finding.js';
+import { groupBy } from '../../timetable/group-by.js';
+import { NEAR_S, publishedNumbers } from '../../timetable/match/similarity.js';
+import { readAgencies, readRoutes } from '../../timetable/routes.js';
+import { type FeedStation, readStations } from '../../timetable/stations.js';
+import { TrainLines } from '../../timetable/train-lines.js';
 import { entryOf, type Leg } from './fare-rules.js';
 import { type FeedTrain, readFeedTrains } from './feed-trains.js';
 

@@ -5,12 +5,12 @@
 import type { CsvRow } from '../../../text/table.js';
 import { dateIn, isoIn } from '../../../text/time-zones.js';
 import { wholeNumber } from '../../../text/whole-number.js';
-import type { FeedSource } from '../feed-source.js';
-import { Findings } from '../finding.js';
-import { readAgencies } from '../routes.js';
-import { gtfsTime, weekday } from '../service-day.js';
-import { calendarDate } from '../spelled-dates.js';
-import { readStations } from '../stations.js';
+import type { FeedSource } from '../../timetable/feed-source.js';
+import { Findings } from '../../timetable/finding.js';
+import { readAgencies } from '../../timetable/routes.js';
+import { gtfsTime, weekday } from '../../timetable/service-day.js';
+import { calendarDate } from '../../timetable/spelled-dates.js';
+import { readStations } from '../../timetable/stations.js';
 import { entryOf, readFareFile } from './fare-rules.js';
 
 const FILE = 'timeframes.txt';

@@ -4,7 +4,7 @@
  * together, if they name exactly the zones in which the train calls during the journey.
  */
 import { plural } from '../../../text/format.js';
-import type { FeedSource } from '../feed-source.js';
+import type { FeedSource } from '../../timetable/feed-source.js';
 import {
   conditionColumns,
   entryOf,

@@ -1,15 +1,20 @@
 /** Reads the trains of a feed, on all dates, with the routes and stop ids on which GTFS fares depend. */
 import { numbersOf } from '../../../rules/trains/train-names.js';
 import { wholeNumber } from '../../../text/whole-number.js';
-import { readTable } from '../csv-table.js';
-import type { FeedSource } from '../feed-source.js';
-import type { Findings } from '../finding.js';
-import { groupBy } from '../group-by.js';
-import type { FeedRoute } from '../routes.js';
-import { gtfsTime } from '../service-day.js';
-import type { FeedStation } from '../stations.js';
-import { type Link, type LinkableTrip, linksOf, readInSeatTransfers } from '../through-trains.js';
-import { numberOfRoute, numberOfTrip } from '../train-number.js';
+import { readTable } from '../../timetable/csv-table.js';
+import type { FeedSource } from '../../timetable/feed-source.js';
+import type { Findings } from '../../timetable/finding.js';
+import { groupBy } from '../../timetable/group-by.js';
+import type { FeedRoute } from '../../timetable/routes.js';
+import { gtfsTime } from '../../timetable/service-day.js';
+import type { FeedStation } from '../../timetable/stations.js';
+import {
+  type Link,
+  type LinkableTrip,
+  linksOf,
+  readInSeatTransfers,
+} from '../../timetable/through-trains.js';
+import { numberOfRoute, numberOfTrip } from '../../timetable/train-number.js';
 import { entryOf } from './fare-rules.js';
 
 /** The most through trains that are built from one first trip. A trip can continue as different trips on different dates. */

@@ -7,8 +7,8 @@
 import { createHash, type Hash } from 'node:crypto';
 import { formatAmount } from '../../../client/currency.js';
 import { plural } from '../../../text/format.js';
-import { type FeedSource, openFeed } from '../feed-source.js';
-import { TimetableError } from '../finding.js';
+import { type FeedSource, openFeed } from '../../timetable/feed-source.js';
+import { TimetableError } from '../../timetable/finding.js';
 import type { FareRules, Leg, LegTimes, NoPrice, Price, SoldFares } from './fare-rules.js';
 import { readFaresV1 } from './fares-v1.js';
 import { readFaresV2 } from './fares-v2.js';

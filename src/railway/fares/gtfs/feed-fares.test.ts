@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type FeedFiles, planOf, writeFeed, writeZip } from '../testing/feeds.js';
+import { type FeedFiles, planOf, writeFeed, writeZip } from '../../timetable/testing/feeds.js';
 import { checkFeedFares } from './fare-coverage.js';
 import type { SoldFares } from './fare-rules.js';
 import { readFeedFares } from './feed-fares.js';
