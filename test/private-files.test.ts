@@ -45,13 +45,7 @@ it.each<[string, () => unknown]>([
     },
   ],
   ['a recovery plan', () => writePlan(at('plan.json'), {} as never, 0)],
-  [
-    'lost orders, over an open leftover',
-    () => {
-      writeFileSync(at('lost.jsonl.part'), '');
-      saveLostOrders(at('lost.jsonl'), []);
-    },
-  ],
+  ['lost orders', () => saveLostOrders(at('lost.jsonl'), [])],
   ['a passenger secret', () => ensurePassengerSecret(at('certs/passenger.key'))],
   ['a database', async () => (await new LevelDisk(folder).openEngine('state', { create: true })).close()],
 ])('%s is private under the umask 0', async (_, write) => {

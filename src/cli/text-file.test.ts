@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import iconv from 'iconv-lite';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { temporaryFolder } from '../env/testing/temporary-folder.js';
 import { findSecurity } from '../ops/launch/security.js';
 import { findSeeds } from '../ops/launch/seeds.js';
@@ -18,12 +18,9 @@ function written(content: string | Buffer): string {
 const FORMS: readonly (readonly [string, (text: string) => string | Buffer])[] = [
   ['a byte-order mark', (text) => `\ufeff${text}`],
   ['UTF-16', (text) => iconv.encode(text, 'utf-16')],
-  ['UTF-16 without a mark', (text) => iconv.encode(text, 'utf-16le')],
   ['ends of lines of Windows', (text) => text.replaceAll('\n', '\r\n')],
   ['ends of lines of old Macs', (text) => text.replaceAll('\n', '\r')],
   ['no-break spaces', (text) => text.replace(/^ +|(?<=: ?) /gm, (run) => '\u00a0'.repeat(run.length))],
-  ['a remark in Windows-1252', (text) => iconv.encode(`# für Genève\n${text}`, 'windows-1252')],
-  ['a remark in GB18030', (text) => iconv.encode(`${text}# 节点\n`, 'gb18030')],
 ];
 
 describe.each(FORMS)('with %s', (_what, rewrite) => {
@@ -44,11 +41,22 @@ describe.each(FORMS)('with %s', (_what, rewrite) => {
   });
 });
 
+it('cluster.yaml in GBK opens once RAILKV_ENCODING names that', () => {
+  const path = written(
+    iconv.encode(`# 节点\n${readFileSync('cluster.yaml', 'utf8')}brand: { name: 中国铁路 }\n`, 'gbk'),
+  );
+  expect(() => readClusterFile(path)).toThrow(`RAILKV_ENCODING=${path}=gb18030`);
+  vi.stubEnv('RAILKV_ENCODING', `${path}=gb18030`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(JSON.stringify(readClusterFile(path).config.brand)).toContain('中国铁路');
+  expect(findSeeds({ cluster: undefined, config: path, env: {} })).toHaveLength(3);
+});
+
 describe('a text file', () => {
-  it('with an ambiguous encoding is rejected, unless its code page is given', () => {
+  it('that is not UTF-8 is rejected, unless its code page is given', () => {
     const path = written(iconv.encode('class: première\n', 'windows-1252'));
     expect(() => readTextFile(path)).toThrow(TextFileError);
-    expect(() => readTextFile(path)).toThrow(`${path}:1: the text is not UTF-8, and may be`);
+    expect(() => readTextFile(path)).toThrow(`${path}:1: the text is not UTF-8`);
     expect(readTextFile(path, 'windows-1252')).toBe('class: première\n');
   });
 

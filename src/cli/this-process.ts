@@ -5,7 +5,6 @@ import { connect } from '../client/index.js';
 import { PRIVATE_UMASK } from '../env/private-files.js';
 import { versionAt } from '../ops/launch/package-root.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
-import { garbledWord } from './arguments.js';
 import { exemptLoopbackFromProxy } from './loopback-proxy.js';
 import { runCli } from './program.js';
 import { processTerminal } from './terminal.js';
@@ -35,7 +34,8 @@ export async function runThisProcess(main: string): Promise<void> {
     terminal: processTerminal(),
     connect,
     defaultCaller,
-    garbled: garbledWord(words),
+    // Node replaces each byte that is not UTF-8 with U+FFFD, so two different keys could otherwise become the same key.
+    garbled: words.find((word) => word.includes('\ufffd')),
     version: versionAt(main),
     main,
   };

@@ -1,116 +1,244 @@
 /**
- * Detects the encoding of a file and decodes it. The checks are, in order: a byte order mark, the zero bytes of UTF-16, and valid
- * UTF-8. If all fail, it uses the code page that the user specified, or else the only plausible one.
+ * Decodes a file by its byte order mark, else by the encoding that the user names, else as UTF-8. It never guesses an encoding,
+ * because most bytes are valid in many, and a wrong guess would publish garbled names. Bytes that do not fit are refused.
  */
-import { isAscii } from 'node:buffer';
-import { checkCodePage, codePageOf, iconv } from './code-pages.js';
+import { isAscii, isUtf8 } from 'node:buffer';
+import { relative, resolve, sep } from 'node:path';
+import type Iconv from 'iconv-lite';
+import { onDemand } from './on-demand.js';
+import { shellWord } from './shell-word.js';
+import { UsageError } from './usage-error.js';
 
-export { EncodingError } from './code-pages.js';
+const iconv = onDemand<typeof Iconv>('iconv-lite');
 
-/** Detects the encoding of a file that is streamed through `write`. It keeps only a bounded number of samples in memory. */
-export class EncodingDetector {
-  readonly #named: string | undefined;
-  readonly #utf8 = new TextDecoder('utf-8', { fatal: true });
-  readonly #samples = new Map<string, number>();
-  #marked: string | undefined;
-  #isUtf8 = true;
-  /** The bytes after the last newline so far. */
-  #rest: Buffer = Buffer.alloc(0);
-  #line = 1;
-  #begun = false;
+/** The environment variable that names the encodings of files and folders, as in `fares=gb18030,rules.yaml=windows-1252`. */
+const ENCODING_VARIABLE = 'RAILKV_ENCODING';
 
-  /** @param named The code page to use if the file is not Unicode, as `encodingNamed` returns it. */
-  constructor(named?: string) {
-    this.#named = named;
-  }
+export interface TextOrigin {
+  /** The path of the file. For a file in a zip archive, it begins with the path of the archive. */
+  readonly path: string;
+  /** The encoding that an option names, as `encodingNamed` returns it. `ENCODING_VARIABLE` takes precedence. */
+  readonly encoding?: string | undefined;
+}
 
-  write(chunk: Buffer): void {
-    if (!this.#begun) this.#marked = markOf(chunk);
-    this.#begun = true;
-    if (this.#marked !== undefined) return;
-    this.#try(() => this.#utf8.decode(chunk, { stream: true }));
-    const lineEnd = chunk.lastIndexOf(0x0a) + 1;
-    if (lineEnd === 0 && this.#rest.length < LINE_BYTES_MAX) {
-      this.#rest = Buffer.concat([this.#rest, chunk]);
-      return;
-    }
-    this.#sample(Buffer.concat([this.#rest, chunk.subarray(0, lineEnd)]));
-    this.#rest = Buffer.from(chunk.subarray(lineEnd));
-  }
+/** The message has the cause and the ways out. The caller puts the file and the line before it. */
+export class EncodingError extends Error {
+  override readonly name = 'EncodingError';
 
-  /** Returns the name of the detected encoding. @throws EncodingError if it is unknown or ambiguous */
-  end(): string {
-    if (this.#marked !== undefined) return this.#marked;
-    this.#try(() => this.#utf8.decode());
-    if (this.#isUtf8) return 'utf-8';
-    this.#sample(this.#rest);
-    if (this.#named === undefined) return codePageOf(this.#samples);
-    checkCodePage(this.#samples, this.#named);
-    return this.#named;
-  }
-
-  #try(decode: () => void): void {
-    if (!this.#isUtf8) return;
-    try {
-      decode();
-    } catch {
-      this.#isUtf8 = false;
-    }
-  }
-
-  #sample(lines: Buffer): void {
-    const enough = this.#samples.size >= (this.#isUtf8 ? UNICODE_SAMPLES : SAMPLES_MAX);
-    if (!enough && !isAscii(lines)) {
-      let line = this.#line;
-      for (const text of lines.toString('latin1').split('\n')) {
-        // Splitting at these bytes is safe, because they are never part of a multi-byte character in any supported code page.
-        for (const piece of text.split(/[\t\r",;]/))
-          if (/[\x80-\xff]/.test(piece) && !this.#samples.has(piece)) this.#samples.set(piece, line);
-        line += 1;
-      }
-    }
-    for (let at = lines.indexOf(0x0a); at !== -1; at = lines.indexOf(0x0a, at + 1)) this.#line += 1;
+  /** @param line The line number, starting at 1. */
+  constructor(
+    readonly line: number,
+    message: string,
+  ) {
+    super(message);
   }
 }
 
-const LINE_BYTES_MAX = 1 << 20;
-/**
- * The maximum number of non-ASCII samples to keep while the file is still valid UTF-8. This many are enough to distinguish a file
- * in another encoding from a UTF-8 file with one wrongly encoded line.
- */
-const UNICODE_SAMPLES = 100;
-const SAMPLES_MAX = 5_000;
+const UNICODE = ['utf-8', 'utf-16le', 'utf-16be'];
 
-function markOf(start: Buffer): string | undefined {
-  const [a, b, c, d] = start;
-  if (a === 0xff && b === 0xfe) return c === 0 && d === 0 ? 'utf-32le' : 'utf-16le';
-  if (a === 0xfe && b === 0xff) return 'utf-16be';
-  if (a === 0 && b === 0 && c === 0xfe && d === 0xff) return 'utf-32be';
-  if (a !== undefined && a !== 0 && b === 0 && c !== 0 && d === 0) return 'utf-16le';
-  if (a === 0 && b !== undefined && b !== 0 && c === 0 && d !== 0) return 'utf-16be';
-  return undefined;
+/** Normalises the name of an encoding. @param setting The option or variable that has it. @throws UsageError if it is unknown */
+export function encodingNamed(text: string, setting: string): string {
+  const name = text
+    .trim()
+    .toLowerCase()
+    .replace(/^utf-?/, 'utf-');
+  const isCodePage = (): boolean =>
+    !/^(utf|ucs|unicode|base64|hex|binary)/.test(name) && iconv().encodingExists(name);
+  if (UNICODE.includes(name) || /^utf-32[lb]e$/.test(name) || isCodePage()) return name;
+  throw new UsageError(
+    `${setting} names ${text}, which is not a supported encoding`,
+    'use one such as utf-8, utf-16le, gb18030, windows-1252 or windows-1250',
+  );
 }
+
+/** Returns the entries of `ENCODING_VARIABLE` with absolute paths, the longest first. @throws UsageError if it is malformed */
+function namedEncodings(): (readonly [path: string, encoding: string])[] {
+  const entries = (process.env[ENCODING_VARIABLE] ?? '')
+    .split(/(?<==[\w -]+),/)
+    .filter((each) => each !== '');
+  return entries
+    .map((entry) => {
+      const [, path, name] = /^(.+)=([\w -]+)$/.exec(entry.trim()) ?? [];
+      if (path !== undefined && name !== undefined)
+        return [resolve(path), encodingNamed(name, ENCODING_VARIABLE)] as const;
+      throw new UsageError(
+        `${ENCODING_VARIABLE} has '${entry}', which is not PATH=ENCODING`,
+        `name each file or folder, as in ${ENCODING_VARIABLE}=cluster.yaml=gb18030,fares=windows-1252`,
+      );
+    })
+    .sort(([a], [b]) => b.length - a.length);
+}
+
+/** Returns the encoding that `ENCODING_VARIABLE` names for a file, or for the nearest folder above it. */
+export const encodingOfPath = (path: string): string | undefined =>
+  namedEncodings().find(([named]) => relative(named, path).split(sep)[0] !== '..')?.[1];
+
+const MARKS = [
+  ['\xef\xbb\xbf', 'utf-8'],
+  ['\xff\xfe\0\0', 'utf-32le'],
+  ['\0\0\xfe\xff', 'utf-32be'],
+  ['\xff\xfe', 'utf-16le'],
+  ['\xfe\xff', 'utf-16be'],
+] as const;
 
 export interface Decoder {
   write(chunk: Buffer): string;
   end(): string | undefined;
 }
 
-/** Returns a streaming decoder that strips the byte order mark. @param encoding The result of `EncodingDetector.end`. */
+/** Returns a streaming decoder that strips the byte order mark, and returns U+FFFD for invalid bytes. */
 export function decoderOf(encoding: string): Decoder {
-  return iconv().getDecoder(encoding);
+  if (!UNICODE.includes(encoding)) return iconv().getDecoder(encoding);
+  const decoder = new TextDecoder(encoding);
+  return { write: (chunk) => decoder.decode(chunk, { stream: true }), end: () => decoder.decode() };
 }
 
-/** Detects the encoding of a file that fits in memory and decodes it. @throws EncodingError if it is unknown or ambiguous */
-export function decodeText(bytes: Buffer, named?: string): string {
-  const search = new EncodingDetector(named);
-  search.write(bytes);
-  const encoding = search.end();
-  return encoding === 'utf-8' ? new TextDecoder().decode(bytes) : iconv().decode(bytes, encoding);
+const isInvalid = (text: string): boolean => text.includes('\ufffd');
+
+/** Matches words that a code page is unlikely to produce by chance. Two characters of GBK, such as 泰山, can be valid UTF-8. */
+const UTF8_WORD = /[a-z][\u00c0-\u017f]|[\u00c0-\u017f][a-z]|[\u0400-\u04ff]{4}|[\u0800-\ufffc]{2}/;
+
+/** Checks that a file is valid in its encoding. It takes the file in chunks, so that a large one needs little memory. */
+export async function checkedEncoding(chunks: AsyncIterable<Buffer>, origin: TextOrigin): Promise<string> {
+  let check: EncodingCheck | undefined;
+  for await (const chunk of chunks) {
+    check ??= new EncodingCheck(chunk, origin);
+    check.write(chunk);
+  }
+  return check?.end() ?? 'utf-8';
 }
 
-/** Normalises the name of a code page. @returns undefined if it is unknown, a Unicode encoding, or not a text encoding */
-export function encodingNamed(text: string): string | undefined {
-  const name = text.trim().toLowerCase();
-  return /^(utf|ucs|base64|hex|binary)/.test(name) || !iconv().encodingExists(name) ? undefined : name;
+/** Decodes a file that fits in memory. @throws EncodingError */
+export function decodeText(bytes: Buffer, origin: TextOrigin): string {
+  const check = new EncodingCheck(bytes, origin);
+  check.write(bytes);
+  const decoder = decoderOf(check.end());
+  return decoder.write(bytes) + (decoder.end() ?? '');
+}
+
+class EncodingCheck {
+  readonly #path: string;
+  readonly #marked: string | undefined;
+  readonly #encoding: string;
+  /** Whether the first line has zero bytes, as it has in UTF-16. */
+  readonly #hasZeros: boolean;
+  readonly #invalid: LineSearch;
+  /** Finds a line in UTF-8 in a file that is said to have a code page. */
+  readonly #foreign: LineSearch | undefined;
+  #isAscii = true;
+  #isUtf8 = true;
+  /** The bytes of a character that the last chunk may have cut. */
+  #cut: Buffer = Buffer.alloc(0);
+
+  constructor(firstChunk: Buffer, { path, encoding }: TextOrigin) {
+    const start = firstChunk.toString('latin1', 0, 4_096);
+    const named = encodingOfPath(path) ?? encoding;
+    this.#path = path;
+    this.#marked = MARKS.find(([mark]) => start.startsWith(mark))?.[1];
+    this.#encoding = this.#marked ?? named ?? 'utf-8';
+    this.#hasZeros = /^[^\n]*\n?\0/.test(start);
+    this.#invalid = new LineSearch(this.#encoding, isInvalid);
+    this.#foreign = this.#encoding.startsWith('utf')
+      ? undefined
+      : new LineSearch('utf-8', (text) => UTF8_WORD.test(text), isInvalid);
+  }
+
+  write(chunk: Buffer): void {
+    this.#invalid.write(chunk);
+    this.#foreign?.write(chunk);
+    this.#isAscii &&= isAscii(chunk);
+    if (this.#isAscii || !this.#isUtf8) return;
+    const bytes = Buffer.concat([this.#cut, chunk]);
+    const last = bytes.subarray(-3);
+    const lead = last.findLastIndex((byte) => byte >= 0xc0);
+    this.#cut = last.subarray(lead < 0 ? last.length : lead);
+    this.#isUtf8 = isUtf8(bytes.subarray(0, bytes.length - this.#cut.length));
+  }
+
+  /** @returns the encoding @throws EncodingError */
+  end(): string {
+    const encoding = this.#encoding;
+    const isValidUtf8 = this.#isUtf8 && isUtf8(this.#cut);
+    if (this.#marked === undefined && this.#hasZeros) {
+      if (!/^utf-(16|32)/.test(encoding))
+        throw this.#refusal(
+          1,
+          'the file is not plain text, or is UTF-16 without a byte order mark',
+          'utf-16le',
+        );
+    } else if (isValidUtf8) {
+      if (encoding === 'utf-8' || this.#isAscii) return 'utf-8';
+      throw new EncodingError(
+        this.#foreign?.end() || 1,
+        `the file is UTF-8, but its encoding is named as ${encoding}: name no encoding, or save the file with a byte order mark, or set ${this.#setting('utf-8')}`,
+      );
+    }
+    const foreign = this.#foreign?.end();
+    if (foreign)
+      throw new EncodingError(
+        foreign,
+        `this line is UTF-8 and others are not, probably because two files were joined: correct them, and save the whole file as UTF-8 or as ${encoding}`,
+      );
+    const line = this.#invalid.end();
+    if (line === 0) return encoding;
+    if (this.#marked !== undefined)
+      throw new EncodingError(
+        line,
+        `the line is not valid ${encoding}, which the file's byte order mark names, probably because it was pasted or cut off: correct it, and save the file as UTF-8`,
+      );
+    const cause =
+      encoding === 'utf-8'
+        ? 'the text is not UTF-8, probably because a spreadsheet or an editor saved it in a local code page'
+        : `the text is not valid ${encoding}, probably because the file has another encoding`;
+    throw this.#refusal(line, cause, encoding === 'gb18030' ? 'windows-1252' : 'gb18030');
+  }
+
+  #refusal(line: number, cause: string, example: string): EncodingError {
+    const ways = `save the file as UTF-8 ("CSV UTF-8" in a spreadsheet), or name its encoding, as in ${this.#setting(example)}`;
+    return new EncodingError(line, `${cause}: ${ways}`);
+  }
+
+  #setting(encoding: string): string {
+    return `${ENCODING_VARIABLE}=${shellWord(this.#path)}=${encoding}`;
+  }
+}
+
+const LINE_CHARACTERS_MAX = 1 << 20;
+
+/** Finds the first line of a stream that passes a test and is not excepted. The test must also hold for a text that has such a line. */
+class LineSearch {
+  readonly #decoder: Decoder;
+  /** The text after the last line end so far, and the number of its line. */
+  #rest = '';
+  #line = 1;
+  #found = 0;
+
+  constructor(
+    encoding: string,
+    private readonly test: (text: string) => boolean,
+    private readonly isExcepted?: (line: string) => boolean,
+  ) {
+    this.#decoder = decoderOf(encoding);
+  }
+
+  write(chunk: Buffer): void {
+    if (this.#found > 0) return;
+    const text = this.#rest + this.#decoder.write(chunk);
+    const end = text.lastIndexOf('\n') + 1 || (text.length > LINE_CHARACTERS_MAX ? text.length : 0);
+    this.#rest = text.slice(end);
+    this.#search(text.slice(0, end));
+  }
+
+  /** @returns the line number, or 0 if there is no such line */
+  end(): number {
+    if (this.#found === 0) this.#search(this.#rest + (this.#decoder.end() ?? ''));
+    return this.#found;
+  }
+
+  #search(text: string): void {
+    const isWanted = (line: string): boolean => this.test(line) && !this.isExcepted?.(line);
+    const index = this.test(text) ? text.split(/\r\n?|\n/).findIndex(isWanted) : -1;
+    if (index >= 0) this.#found = this.#line + index;
+    for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) this.#line += 1;
+  }
 }

@@ -7,10 +7,7 @@ it.each([4, 7, 1_000])('counts a CRLF inside quotes as one line, in chunks of %i
     for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
   }
   const lines: number[] = [];
-  for await (const row of readTable(
-    { encoding: undefined, read },
-    { required: ['id'], onOverlong: () => {} },
-  ))
+  for await (const row of readTable({ path: 'table.csv', read }, { required: ['id'], onOverlong: () => {} }))
     lines.push(row.line);
   expect(lines).toEqual([3, 4]);
 });

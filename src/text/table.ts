@@ -1,10 +1,10 @@
 /**
- * Streams the rows of a CSV file with their line numbers. It first detects the encoding, the separator and the header line,
+ * Streams the rows of a CSV file with their line numbers. It first checks the encoding, and finds the separator and the header line,
  * because spreadsheets differ in all three.
  */
 import { pipeline } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
-import { decoderOf, EncodingDetector, EncodingError } from './encoding.js';
+import { checkedEncoding, decoderOf, EncodingError, type TextOrigin } from './encoding.js';
 import { columnName, findHeader } from './table-form.js';
 
 export class CsvRow {
@@ -79,10 +79,8 @@ class Columns {
   }
 }
 
-/** The bytes of a table. `read` is called twice: first to detect the encoding, then to parse the rows. */
-export interface TableSource {
-  /** The code page to use if the file is not Unicode, as `encodingNamed` returns it. If undefined, it is detected. */
-  readonly encoding: string | undefined;
+/** The bytes of a table. `read` is called twice: first to check the encoding, then to parse the rows. */
+export interface TableSource extends TextOrigin {
   read(): AsyncIterable<Buffer>;
 }
 
@@ -117,12 +115,12 @@ interface Parsed {
 /** How much text is buffered to find the header, including any title lines above it. */
 const START_CHARACTERS = 1 << 16;
 
-/** Yields the data rows. @throws TableError if the encoding is unknown, a required column is missing, or the CSV is malformed */
+/** Yields the data rows. @throws TableError if the text cannot be decoded, a required column is missing, or the CSV is malformed */
 export async function* readTable(
   source: TableSource,
   { required, onHeader, onOverlong }: TableReading,
 ): AsyncGenerator<CsvRow> {
-  // Detect the encoding before opening the stream of rows, because a stream that fails while nothing reads it would crash the
+  // Check the encoding before opening the stream of rows, because a stream that fails while nothing reads it would crash the
   // process.
   const encoding = await encodingOf(source);
   const text = decoded(source.read(), encoding);
@@ -166,10 +164,8 @@ export async function* readTable(
 }
 
 async function encodingOf(source: TableSource): Promise<string> {
-  const search = new EncodingDetector(source.encoding);
-  for await (const chunk of source.read()) search.write(chunk);
   try {
-    return search.end();
+    return await checkedEncoding(source.read(), source);
   } catch (error) {
     if (error instanceof EncodingError) throw new TableError('NOT_UTF8', error.line, error.message);
     throw error;

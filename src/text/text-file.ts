@@ -1,13 +1,13 @@
 /**
- * Reads hand-written text files such as cluster.yaml and seat layouts. It accepts any detectable encoding, any line endings, and
- * the no-break spaces that come with text copied from a web page.
+ * Reads hand-written text files such as cluster.yaml and seat layouts. It accepts any line endings, and the no-break spaces that
+ * come with text copied from a web page.
  */
 import { readFileSync } from 'node:fs';
 import { decodeText, EncodingError } from './encoding.js';
 import { whyUnreadable } from './why-unreadable.js';
 
 /**
- * @param encoding The code page to use if the file is not Unicode, as `encodingNamed` returns it.
+ * @param encoding The encoding that an option names, as `encodingNamed` returns it.
  * @returns the text with LF line endings
  * @throws TextFileError if the file cannot be read or decoded
  */
@@ -24,36 +24,32 @@ export function readTextFile(path: string, encoding?: string): string {
 }
 
 /**
- * Reads a certificate, key or token file, which some shells write as UTF-16. Undecodable content is returned as UTF-8, so that
- * the caller's parser reports the problem.
- * @throws the file system's error if the file cannot be read
+ * Reads a certificate, key or token file, which some shells write as UTF-16. PEM is ASCII, so the encoding of any remark around it
+ * does not matter.
+ * @throws TextFileError if the file cannot be decoded, or the file system's error if it cannot be read
  */
 export function readKeyFile(path: string): string {
   const bytes = readFileSync(path);
-  try {
-    return decodeText(bytes);
-  } catch (error) {
-    if (!(error instanceof EncodingError)) throw error;
-    return bytes.toString('utf8');
-  }
+  return bytes.includes('-----BEGIN') ? new TextDecoder().decode(bytes) : textOf(bytes, path);
 }
+
+/**
+ * Reads a file that railkv has written for a person, who may have saved it again, and leaves its text as it is.
+ * @throws like `readKeyFile`
+ */
+export const readDecoded = (path: string): string => textOf(readFileSync(path), path);
 
 /** Matches no-break spaces where YAML needs ordinary ones: in indentation and after a separator. */
 const NO_BREAK = /^[ \u00a0]+|(?<=[-:,[{] *)\u00a0+/gm;
 
-function textOf(bytes: Buffer, path: string, encoding: string | undefined): string {
+function textOf(bytes: Buffer, path: string, encoding?: string): string {
   try {
-    return decodeText(bytes, encoding);
+    return decodeText(bytes, { path, encoding });
   } catch (error) {
     if (!(error instanceof EncodingError)) throw error;
-    const text = bytes.toString('utf8');
-    if (!withoutComments(text).includes('\ufffd')) return text;
-    throw new TextFileError(`${path}:${error.line}: ${error.message}: save the file as UTF-8`);
+    throw new TextFileError(`${path}:${error.line}: ${error.message}`, { cause: error });
   }
 }
-
-/** Strips YAML comments. Undecodable bytes inside a comment are harmless, so they do not make the file invalid. */
-const withoutComments = (text: string): string => text.replace(/(^|\s)#.*$/gm, '');
 
 /** A text file cannot be read or decoded. The message names the file and the cause. */
 export class TextFileError extends Error {

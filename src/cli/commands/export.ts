@@ -18,7 +18,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { type ChangedOrder, RailkvError } from '../../client/index.js';
 import { openPrivate, PRIVATE_FILE } from '../../env/private-files.js';
 import { withoutPassengers } from '../../ops/backup/archiver.js';
-import { replaceFile } from '../../ops/deploy/folder-files.js';
+import { placeFile } from '../../ops/deploy/folder-files.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
@@ -99,7 +99,7 @@ async function exportOrders(invocation: Invocation, values: ExportFlags): Promis
     written += changes.length;
     const isReportDue = terminal.now() >= reportMs || (caughtUp && !hasCaughtUp);
     if (cursorFile !== undefined && (changes.length > 0 || isReportDue))
-      replaceFile(cursorFile, `${batch.cursor}\n`, PRIVATE_FILE);
+      placeFile(cursorFile, `${batch.cursor}\n`, PRIVATE_FILE);
     if (isReportDue) reportMs = terminal.now() + REPORT_MS;
     if (isReportDue && !hasCaughtUp)
       invocation.note(

@@ -16,12 +16,15 @@ import { reachableHostOf } from '../../ops/local-cluster/platform.js';
 import { VERSIONS } from '../../proto/versions.js';
 import { lacksSecret, PASSENGER_KEY } from '../../rules/orders/passenger-key-record.js';
 import { plural } from '../../text/format.js';
+import { inputsOfInstallation, undecodableFiles } from './undecodable-files.js';
 
 export interface UpgradeFacts extends Examination {
   readonly client: RailkvClient;
   readonly call: { readonly timeoutMs?: number };
   /** Returns the cluster file, or undefined if the command has none, as on a machine that only has the nodes' addresses. */
   readonly file: () => ClusterFile | undefined;
+  /** The path of that file. */
+  readonly path: string | undefined;
 }
 
 /** Returns the fact that makes a break concern this cluster, as a clause, or undefined if it does not concern it. */
@@ -172,6 +175,14 @@ const CHECKS: Record<BreakId, Check> = {
     lines.length > 0 ? 'it has lines, whose feed may list a train in portions' : undefined,
   'own-runs': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose runs have no recorded source' : undefined,
+  'named-encodings': async ({ path, lines }) => {
+    if (path === undefined)
+      return lines.length > 0 ? 'it has lines, and no cluster file here names their files' : undefined;
+    const found = await undecodableFiles(inputsOfInstallation(path));
+    return found.length > 0
+      ? `this release cannot decode ${found.map((each) => each.path).join(', ')}`
+      : undefined;
+  },
   'retry-option': takesPayments,
   'running-train': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose trains may run at midnight' : undefined,
@@ -199,11 +210,12 @@ export async function findUpgradeSteps(
   if (examination.view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= VERSIONS.level)) return [];
   const hasFile = configPath !== undefined || existsSync(DEFAULT_CONFIG);
   const file = (): ClusterFile | undefined => (hasFile ? readClusterFile(configPath) : undefined);
+  const path = hasFile ? (configPath ?? DEFAULT_CONFIG) : undefined;
   const steps: UpgradeStep[] = [];
   for (const id of Object.keys(BREAKS) as BreakId[]) {
     let because: string | undefined;
     try {
-      because = await CHECKS[id]({ ...examination, client, call, file });
+      because = await CHECKS[id]({ ...examination, client, call, file, path });
     } catch (error) {
       // A break that cannot be ruled out is listed, because silence would read as "nothing to do".
       because = `it could not be ruled out: ${describe(error)}`;

@@ -299,6 +299,12 @@ export const BREAKS = {
     gain: 'After midnight, `check` rejected the passengers on board, and `run delay` delayed the train of the next night.',
     step: 'In a script, pass the service date, such as `--date 2026-12-03`, also to `railkv check`, whose default is `today`.',
   },
+  'named-encodings': {
+    title:
+      'A file without a byte order mark is read as UTF-8 unless its encoding is named, and a UTF-8 file is refused if another encoding is named.',
+    gain: 'No guess decides how a station, a fare or a message is spelled.',
+    step: 'Before the upgrade, save each file that `railkv doctor` names as UTF-8, including its comments, and check other feeds with `railkv timetable import --dry-run`. Or name the encoding of a file or folder, as in `RAILKV_ENCODING=cluster.yaml=gbk,fares=gbk`. Remove `--encoding` from the commands for a UTF-8 feed, and give `railkv start` `--encoding utf-8` once. A secret of random bytes keeps its value if you convert it with `node -e \'process.stdout.write(fs.readFileSync(0, "utf8"))\' < OLD > NEW`.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

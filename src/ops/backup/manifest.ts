@@ -1,12 +1,12 @@
 /** Reads and writes the manifest of a cluster snapshot. It is written last, so a folder without one is an unfinished snapshot. */
 
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '../../env/describe.js';
-import { writePrivate } from '../../env/private-files.js';
 import { MANIFEST_FORMAT } from '../../proto/versions.js';
 import { CommandFailed } from '../../text/command-failed.js';
+import { replaceFile } from '../local-cluster/replace-file.js';
 
 const FILE = 'manifest.json';
 
@@ -62,13 +62,12 @@ export const fileOf = (group: number): string => `group-${group}.snapshot`;
 
 /** Whether a save writes a file of this name. */
 export const isSnapshotFile = (name: string): boolean =>
-  name === FILE || name === `${FILE}.new` || /^group-\d+\.snapshot$/.test(name);
+  name.replace(/\.(new|\d+)$/, '') === FILE || /^group-\d+\.snapshot$/.test(name);
 
 export function writeManifest(directory: string, manifest: Manifest, format = MANIFEST_FORMAT): void {
   const file: ManifestFile = { railkvSnapshot: format, manifest, sha256: checksum(manifest) };
   const path = join(directory, FILE);
-  writePrivate(`${path}.new`, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
-  renameSync(`${path}.new`, path);
+  replaceFile(path, `${JSON.stringify(file, undefined, 2)}\n`);
 }
 
 export const corruptSnapshot = (what: string): CommandFailed =>

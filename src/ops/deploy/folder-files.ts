@@ -1,22 +1,18 @@
 /** Lists, hashes and replaces the files of a folder. */
+
 import { createHash } from 'node:crypto';
 import {
   closeSync,
   existsSync,
-  fchmodSync,
-  fchownSync,
-  fsyncSync,
   mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
   readSync,
-  renameSync,
-  rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { replaceFile } from '../local-cluster/replace-file.js';
 
 export interface FolderFile {
   /** The path, relative to the folder. */
@@ -63,21 +59,10 @@ export function sha256OfFile(path: string): string {
 export const hasContent = (path: string, content: string | Buffer): boolean =>
   existsSync(path) && readFileSync(path).equals(Buffer.from(content));
 
-/** Replaces a file atomically, so that a process that reloads it never reads a part of it. A secret is never readable by others. */
-export function replaceFile(path: string, content: string | Buffer, mode: number, owner?: Owner): void {
+/** Replaces a file atomically, and creates its folder if that is missing. */
+export function placeFile(path: string, content: string | Buffer, mode: number, owner?: Owner): void {
   mkdirSync(dirname(path), { recursive: true });
-  const temporary = `${path}.new`;
-  rmSync(temporary, { force: true });
-  const file = openSync(temporary, 'wx', mode);
-  try {
-    fchmodSync(file, mode); // The umask may have narrowed the mode.
-    if (owner !== undefined) fchownSync(file, owner.uid, owner.gid);
-    writeFileSync(file, content);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(temporary, path);
+  replaceFile(path, content, mode, owner);
 }
 
 export const modeOf = ({ secret }: { readonly secret: boolean }): number => (secret ? 0o600 : 0o644);

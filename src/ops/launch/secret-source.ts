@@ -2,7 +2,7 @@
  * Reads the passwords and keys of the services. A setting never holds a secret itself, because every node reads the cluster file
  * and every user can list a command line. It holds the secret's source instead: the path of a file, or `env:NAME`.
  */
-import { readKeyFile } from '../../text/text-file.js';
+import { readKeyFile, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
 
 const FROM_ENVIRONMENT = 'env:';
@@ -31,6 +31,7 @@ export function readSecret(source: string, setting: string, { env, place }: Secr
       ? (env[source.slice(FROM_ENVIRONMENT.length)] ?? '')
       : readKeyFile(place?.(source) ?? source);
   } catch (error) {
+    if (error instanceof TextFileError) throw refusal(`a file that cannot be decoded: ${error.message}`);
     const { code } = error as NodeJS.ErrnoException;
     throw refusal(code === 'ENOENT' ? 'a file that does not exist' : `a file that cannot be read (${code})`);
   }

@@ -1,10 +1,11 @@
 /** Creates the key pair with which the order service signs the barcodes of tickets. */
 
 import { createPublicKey, generateKeyPairSync } from 'node:crypto';
-import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PUBLIC_FILE, writePrivate } from '../../env/private-files.js';
+import { PUBLIC_FILE } from '../../env/private-files.js';
 import { writeDurably } from '../../server/main/durable-file.js';
+import { replaceFile } from './replace-file.js';
 
 export const BARCODE_KEY_FILE = 'barcode.key';
 export const BARCODE_PUBLIC_FILE = 'barcode.pub';
@@ -29,8 +30,7 @@ export function ensureBarcodeKey(directory: string): string {
     // Append to the file of public keys, because it may hold earlier keys that must stay trusted.
     writeFileSync(publicPath, publicPemOf(key), { flag: 'a', flush: true });
     chmodSync(publicPath, PUBLIC_FILE);
-    writePrivate(`${path}.new`, key, { flush: true });
-    renameSync(`${path}.new`, path);
+    replaceFile(path, key);
   } else if (!existsSync(publicPath))
     writeDurably(publicPath, publicPemOf(readFileSync(path, 'utf8')), PUBLIC_FILE);
   return path;

@@ -50,6 +50,12 @@ export function nodeOf({ config }: ClusterFile, id: string): ConfiguredNode {
   return node;
 }
 
+/** Lists the sources of the secrets that a cluster file names, as they are written. The file need not be valid. */
+export const secretSourcesIn = (settings: unknown): string[] =>
+  (['services', 'web', 'backup'] as const)
+    .flatMap((section) => namedFilesOf(settings as ClusterConfig, section))
+    .flatMap(({ isSecret, source }) => (isSecret ? source : []));
+
 /** Hides the path of each secret file, because the value may be the secret itself, entered by mistake. */
 export function withoutSecretSources(config: ClusterConfig): ClusterConfig {
   const copy = structuredClone(config);

@@ -3,14 +3,14 @@
  * that only the group that gives way has are then lost sales, and their buyers hold tickets for seats that may have a second owner.
  */
 
-import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { RailkvClient } from '../../client/index.js';
-import { writePrivate } from '../../env/private-files.js';
 import { inRange } from '../../proto/keys.js';
 import { checkedChunks } from '../../store/snapshot/snapshot-file.js';
 import { decodeRowKey, TABLE_ROWS } from '../../store/state/physical-key.js';
 import { RunOrders, type StoredOrder } from '../../store/stored-orders.js';
 import { CommandFailed } from '../../text/command-failed.js';
+import { replaceFile } from '../local-cluster/replace-file.js';
 import type { PlannedCut, RangeChanges } from './plan-types.js';
 import { leaderAmong, type Survey, survivorsOf } from './survey.js';
 
@@ -78,6 +78,5 @@ export function saveLostOrders(path: string, orders: readonly StoredOrder[]): vo
     ...earlier,
     ...orders.map(({ order, ...rest }) => `${JSON.stringify({ ...order, ...rest })}\n`),
   ]);
-  writePrivate(`${path}.part`, [...lines].join(''), { flush: true });
-  renameSync(`${path}.part`, path);
+  replaceFile(path, [...lines].join(''));
 }

@@ -7,6 +7,7 @@ import { EXIT } from '../../proto/exit-codes.js';
 import { FIRST_RECOVERY_PLAN_FORMAT, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import { cryptoRandom } from '../../server/main/real-env.js';
 import { CommandFailed } from '../../text/command-failed.js';
+import { readDecoded, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
 import type { RecoveryPlan } from './plan.js';
@@ -47,10 +48,11 @@ export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void
 export function readPlan(path: string): RecoveryPlan {
   let read: Partial<PlanFile>;
   try {
-    read = JSON.parse(readFileSync(path, 'utf8')) as Partial<PlanFile>;
+    read = JSON.parse(readDecoded(path)) as Partial<PlanFile>;
   } catch (error) {
+    const why = error instanceof SyntaxError ? 'it is not JSON' : whyUnreadable(error);
     throw new UsageError(
-      `cannot read the plan ${path}: ${error instanceof SyntaxError ? 'it is not JSON' : whyUnreadable(error)}`,
+      error instanceof TextFileError ? error.message : `cannot read the plan ${path}: ${why}`,
       'pass the file that railkv recover plan wrote',
     );
   }

@@ -10,9 +10,9 @@ const HEADER = 'from,to,class,fare,currency\n';
 const PLACES = 'station,km\nA,0\n';
 
 /** Returns the fares of a file, or the error, without the temporary folder. */
-async function read(content: string | Buffer): Promise<string> {
+async function read(content: string | Buffer, faresEncoding?: string): Promise<string> {
   const folder = folderWith({ 'f.csv': content });
-  return await loadFares(join(folder, 'f.csv')).then(
+  return await loadFares(join(folder, 'f.csv'), { faresEncoding }).then(
     ({ pairs, currency }) =>
       pairs
         .map(
@@ -124,16 +124,17 @@ describe('a table is read', () => {
     expect(await read(content)).toBe('A-B second EUR 5.00; A-B first EUR 9.00');
   });
 
-  it.each(['utf8', 'gbk'])('with Chinese headings in %s', async (encoding) => {
+  it.each(['utf-8', 'gbk'])('with Chinese headings in %s', async (encoding) => {
     const table = '出发站,到达站,二等座票价(元),一等座票价(元),备注\n济南西,泰安,24.5,--,\n';
-    expect(await read(iconv.encode(table, encoding))).toBe(
+    expect(await read(iconv.encode(table, encoding), encoding)).toBe(
       '济南西-泰安 二等座 CNY 24.50; 济南西-泰安 一等座 not sold',
     );
   });
 
-  it('in the code page of its currency, if several pages are plausible', async () => {
-    expect(await read(iconv.encode(`${HEADER}北京,大连,second,5,CNY\n`, 'gbk'))).toContain('北京-大连');
-    expect(await read(iconv.encode(`${HEADER}서울,부산,second,5,KRW\n`, 'euc-kr'))).toContain('서울-부산');
+  it('in a code page only if that is named', async () => {
+    const bytes = iconv.encode(`${HEADER}서울,부산,second,5,KRW\n`, 'euc-kr');
+    expect(await read(bytes)).toContain('f.csv:2: the text is not UTF-8');
+    expect(await read(bytes, 'euc-kr')).toContain('서울-부산');
   });
 
   it('with three decimals in distances and rates, and with thousands in distances', async () => {

@@ -32,20 +32,6 @@ const OTHER_SPREADSHEET = /\.(xls|xlsb|ods|fods|numbers|et)$/i;
 const ARCHIVE = /\.zip$/i;
 const DOCUMENT = /\.(md|rst|html?|pdf|docx?|odt|rtf|png|jpe?g|gif|svg|gz|ya?ml|json|log|sh|py)$/i;
 
-/**
- * If a file's text is plausible in several encodings (code pages), use the one that is usual in the country of the file's
- * currency.
- */
-const PAGE_BY_CURRENCY: readonly (readonly [RegExp, string])[] = [
-  [/\b(CNY|RMB)\b/, 'gb18030'],
-  [/\b(TWD|HKD)\b/, 'big5'],
-  [/\bJPY\b/, 'shift_jis'],
-  [/\bKRW\b/, 'euc-kr'],
-  [/\b(RUB|UAH|BYN)\b/, 'windows-1251'],
-  [/\b(PLN|CZK|HUF)\b/, 'windows-1250'],
-  [/\b(CHF|GBP|SEK|NOK|DKK|USD|CAD|BRL|MXN)\b/, 'windows-1252'],
-];
-
 export interface FareFiles {
   /** The files whose content is examined. */
   readonly files: readonly string[];
@@ -75,7 +61,7 @@ export async function loadFares(path: string, sold: SoldFares = {}): Promise<Far
       else if (ARCHIVE.test(file)) notes.push(`${file}: skipped, because it is not a GTFS feed`);
       if (why === undefined || ARCHIVE.test(file)) continue;
     }
-    const sheets = await sheetsOf(file, isNamed || TABLE.test(file));
+    const sheets = await sheetsOf(file, isNamed || TABLE.test(file), sold.faresEncoding);
     if (sheets.length === 0) notes.push(`${file}: skipped, because it is not a table`);
     for (const sheet of sheets) {
       const name = sheets.length > 1 ? `${file}[${sheet.name}]` : file;
@@ -148,7 +134,11 @@ function whySkipped(name: string, siblings: readonly string[], kind: 'file' | 'o
  * @param isTable Whether the file must be a table. Otherwise an unreadable content means that it is some other kind of file.
  * @throws FileError
  */
-async function sheetsOf(path: string, isTable: boolean): Promise<readonly Sheet[]> {
+async function sheetsOf(
+  path: string,
+  isTable: boolean,
+  encoding: string | undefined,
+): Promise<readonly Sheet[]> {
   const { size } = attempt(path, () => statSync(path));
   if (size > FILE_BYTES_MAX)
     throw new FileError([
@@ -162,30 +152,17 @@ async function sheetsOf(path: string, isTable: boolean): Promise<readonly Sheet[
     ]);
   try {
     if (magic === 'PK\x03\x04') return await workbookSheets(bytes);
-    return [csvSheet(textOf(bytes), headerScore)];
+    return [csvSheet(decodeText(bytes, { path, encoding }), headerScore)];
   } catch (error) {
     if (!(error instanceof TableError || error instanceof EncodingError)) throw error;
     if (!isTable && !mayHoldFares(roughSheet(bytes), false)) return [];
-    const advice = error instanceof EncodingError ? ': save it as UTF-8 ("CSV UTF-8" in a spreadsheet)' : '';
-    throw new FileError([`${path}${error.line === 0 ? '' : `:${error.line}`}: ${error.message}${advice}`]);
-  }
-}
-
-function textOf(bytes: Buffer): string {
-  try {
-    return decodeText(bytes);
-  } catch (error) {
-    if (!(error instanceof EncodingError)) throw error;
-    const ascii = bytes.toString('latin1');
-    const page = PAGE_BY_CURRENCY.find(([currency]) => currency.test(ascii))?.[1];
-    if (page === undefined || !error.candidates.includes(page)) throw error;
-    return decodeText(bytes, page);
+    throw new FileError([`${path}${error.line === 0 ? '' : `:${error.line}`}: ${error.message}`]);
   }
 }
 
 /** Splits a file whose encoding or quotes are invalid, to see whether it is a table at all. */
 const roughSheet = (bytes: Buffer): Sheet =>
-  csvSheet(bytes.toString('latin1', 0, 1 << 16).replaceAll('"', ''), headerScore);
+  csvSheet(bytes.toString('latin1', 0, 1 << 16).replace(/["\0]/g, ''), headerScore);
 
 /**
  * True if a sheet has known column headings, or numbers laid out as a table. The test is stricter if the file's name does not

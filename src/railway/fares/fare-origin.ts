@@ -13,5 +13,7 @@ export interface FareOrigin extends SoldFares {
 /** @throws FileError */
 export async function loadOrigin(origin: FareOrigin): Promise<FareTable> {
   if (origin.fares === undefined) return NO_FARES;
-  return await (origin.isTrial === true ? loadTrialFares(origin.fares) : loadFares(origin.fares, origin));
+  return await (origin.isTrial === true
+    ? loadTrialFares(origin.fares, origin.faresEncoding)
+    : loadFares(origin.fares, origin));
 }

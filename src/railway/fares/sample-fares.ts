@@ -7,10 +7,10 @@ import { trainName } from './fare-table.js';
 
 /** Returns the trains of the sample timetable. @param fares The folder of the sample fares. */
 export async function sampleTrains(fares: string): Promise<ReadonlySet<string>> {
-  const read = () => createReadStream(join(fares, '..', 'sample-feed', 'trips.txt'));
+  const path = join(fares, '..', 'sample-feed', 'trips.txt');
   const trains = new Set<string>();
   for await (const row of readTable(
-    { encoding: undefined, read },
+    { path, read: () => createReadStream(path) },
     {
       required: ['route_id', 'trip_short_name'],
       onOverlong: () => fail('the sample timetable has a row with too many fields'),

@@ -37,8 +37,8 @@ interface Place {
  * @param path The folder or zip archive of the feed.
  * @throws FileError if the feed's stops cannot be read
  */
-export async function loadTrialFares(path: string): Promise<FareTable> {
-  const places = await readPlaces(path).catch((error: unknown) => {
+export async function loadTrialFares(path: string, encoding?: string): Promise<FareTable> {
+  const places = await readPlaces(path, encoding).catch((error: unknown) => {
     throw error instanceof TimetableError ? new FileError([`${path}: ${error.message}`]) : error;
   });
   const named = new Map<string, Place[]>();
@@ -60,8 +60,8 @@ export async function loadTrialFares(path: string): Promise<FareTable> {
 }
 
 /** Returns each station once, with the coordinates of the first of its stops that has some. */
-async function readPlaces(path: string): Promise<Place[]> {
-  const feed = await openFeed(path);
+async function readPlaces(path: string, encoding: string | undefined): Promise<Place[]> {
+  const feed = await openFeed(path, encoding);
   try {
     // The warnings are discarded, because the import reports them.
     const findings = new Findings();

@@ -42,7 +42,6 @@ const FORMS: readonly (readonly [string, Rewrite])[] = [
   ['ends of lines of old Macs', (text) => text.replaceAll('\n', '\r')],
   ['UTF-16', (text) => iconv.encode(text, 'utf-16')],
   ['UTF-16 with tabs', (text) => iconv.encode(text.replaceAll(',', '\t'), 'utf-16')],
-  ['Windows-1252', (text) => iconv.encode(text, 'windows-1252')],
   ['accents apart from their letters', (text) => text.normalize('NFD')],
   ['spelled-out dates and numbers', (text) => text.replace(/\b(2026)(\d\d)(\d\d)\b/g, '$1-$2-$3')],
   ['numbers with a decimal point', (text) => text.replace(/,(\d+)(?=,|$)/gm, ',$1.0')],
@@ -105,7 +104,12 @@ describe('a table', () => {
 
   it('is read in the code page that is named', async () => {
     const stops = iconv.encode(String(GOOD_FEED['stops.txt']).replace('Köln Hbf', 'Genève'), 'windows-1252');
-    const plan = await planOf({ 'stops.txt': stops }, { encoding: 'windows-1252' });
+    const named = { encoding: 'windows-1252' };
+    await expect(planOf({ 'stops.txt': stops }, named)).rejects.toThrow(
+      'routes.txt:2: NOT_UTF8: the file is UTF-8',
+    );
+    const routes = iconv.encode(String(GOOD_FEED['routes.txt']), 'windows-1252');
+    const plan = await planOf({ 'stops.txt': stops, 'routes.txt': routes }, named);
     expect([...plan.runs()][0]?.stops[0]?.name).toBe('Genève');
   });
 });

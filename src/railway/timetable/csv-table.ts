@@ -22,17 +22,14 @@ export async function* readTable(
   findings: Findings,
 ): AsyncGenerator<CsvRow> {
   if (!feed.has(file)) findings.fail('MISSING_FILE', file, 0, feed.missing(file));
-  const source = { encoding: feed.encoding, read: () => feed.read(file) };
+  const source = { ...feed.originOf(file), read: () => feed.read(file) };
   const onOverlong = (line: number, message: string): void =>
     findings[columns.isStrict ? 'fail' : 'warn']('BAD_CSV', file, line, message);
   try {
     yield* rowsOf(source, { ...columns, onOverlong });
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
-    const advice =
-      error.code === 'NOT_UTF8'
-        ? ': save the file as UTF-8 ("CSV UTF-8" in a spreadsheet), or pass its encoding with --encoding'
-        : '';
+    const advice = error.code === 'NOT_UTF8' ? ' (in an import, --encoding applies to the whole feed)' : '';
     findings.fail(error.code, file, error.line, `${error.message}${advice}`);
   }
 }

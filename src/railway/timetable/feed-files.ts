@@ -15,6 +15,9 @@ const OPTIONAL_SCHEDULE_FILES = ['calendar.txt', 'calendar_dates.txt', 'frequenc
 const USED_FILES =
   /^(agency|calendar(_dates)?|cities|feed_info|frequencies|routes|stop_times|stops|transfers|translations|trips|fare_(attributes|leg_join_rules|leg_rules|products|rules|transfer_rules)|rider_categories|route_networks|stop_areas|timeframes)\.txt$/;
 
+export const usedFiles = ({ paths }: FeedFiles): string[] =>
+  [...paths.keys()].filter((name) => USED_FILES.test(name));
+
 export const ignoredFiles = ({ paths }: FeedFiles): string[] =>
   [...paths.keys()].filter((name) => name.endsWith('.txt') && !USED_FILES.test(name)).sort();
 

@@ -8,12 +8,13 @@ import { promisify } from 'node:util';
 import { crc32 } from '@node-rs/crc32';
 import { type Entry, fromBuffer, type Options, open as openZip, type ZipFile } from 'yauzl';
 import { describe } from '../../env/describe.js';
-import { type FeedFiles, feedFiles, ignoredFiles } from './feed-files.js';
+import { encodingNamed, type TextOrigin } from '../../text/encoding.js';
+import { type FeedFiles, feedFiles, ignoredFiles, usedFiles } from './feed-files.js';
 import { TimetableError } from './finding.js';
 
 export interface FeedSource {
-  /** The encoding of non-Unicode files, if the user specified one. */
-  readonly encoding: string | undefined;
+  /** The tables that an import or the fares can read. */
+  readonly used: readonly string[];
   /** The tables that railkv never reads. */
   readonly ignored: readonly string[];
   has(file: string): boolean;
@@ -21,13 +22,16 @@ export interface FeedSource {
   missing(file: string): string;
   /** True if the feed lacks the file but has one with a similar name beside its other files. */
   isMisnamed(file: string): boolean;
+  /** Returns where a file is, and the encoding that the user has named for the feed. */
+  originOf(file: string): TextOrigin;
   /** Streams a file, which must exist. @throws TimetableError during the iteration if the archive is corrupt */
   read(file: string): AsyncIterable<Buffer>;
   close(): void;
 }
 
 /** @throws TimetableError unless `path` holds exactly one feed */
-export async function openFeed(path: string, encoding?: string): Promise<FeedSource> {
+export async function openFeed(path: string, named?: string): Promise<FeedSource> {
+  const encoding = named && encodingNamed(named, '--encoding');
   const found = await stat(path).catch(() => undefined);
   if (found === undefined) throw new TimetableError(`there is no folder or zip file ${path}`);
   return found.isDirectory() ? await openFolder(path, encoding) : await openArchive(path, encoding);
@@ -42,14 +46,19 @@ async function openFolder(path: string, encoding: string | undefined): Promise<F
   }
   const files = feedFiles(paths, path);
   return {
-    encoding,
-    ...lookup(files),
+    ...lookup(files, path, encoding),
     read: (file) => createReadStream(join(path, files.paths.get(file) ?? file)),
     close: () => undefined,
   };
 }
 
-const lookup = (files: FeedFiles): Pick<FeedSource, 'has' | 'missing' | 'isMisnamed' | 'ignored'> => ({
+const lookup = (
+  files: FeedFiles,
+  path: string,
+  encoding: string | undefined,
+): Omit<FeedSource, 'read' | 'close'> => ({
+  originOf: (file) => ({ path: join(path, files.paths.get(file) ?? file), encoding }),
+  used: usedFiles(files),
   ignored: ignoredFiles(files),
   has: (file) => files.paths.has(file),
   missing: (file) => files.missing(file),
@@ -65,8 +74,7 @@ async function openArchive(path: string, encoding: string | undefined): Promise<
   try {
     const files = feedFiles([...entries.keys()], path);
     return {
-      encoding,
-      ...lookup(files),
+      ...lookup(files, path, encoding),
       read: (file) => contentOf(archive, entries.get(files.paths.get(file) ?? ''), path),
       close: () => archive.close(),
     };

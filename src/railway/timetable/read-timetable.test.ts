@@ -249,9 +249,9 @@ describe('a feed that cannot be used', () => {
       'stops.txt:3: BAD_CSV',
     ],
     [
-      'may be read in several ways',
+      'is not UTF-8',
       { 'stops.txt': Buffer.from('stop_id,stop_name\nK,Koeln\nG,Gen\xe8ve\n', 'latin1') },
-      'stops.txt:3: NOT_UTF8: the text is not UTF-8, and may be "Genève" in windows-1252, "Genčve" in windows-1250',
+      'stops.txt:3: NOT_UTF8: the text is not UTF-8',
     ],
     [
       'has a time zone that is none',

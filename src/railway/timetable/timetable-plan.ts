@@ -34,7 +34,7 @@ export interface TimetableOptions {
   readonly layouts: SeatLayouts;
   /** Gives the published ids, by which `lines` and the layout rules name lines. Without it, they use the feed's ids. */
   readonly published?: FindPublishedIds | undefined;
-  /** The encoding of non-Unicode files, such as windows-1252. By default it is detected for each file. */
+  /** The encoding of the files that have no byte order mark, such as windows-1252. The default is UTF-8. */
   readonly encoding?: string | undefined;
   /** The current time in milliseconds since the epoch. It defines `today` in the feed's time zone. */
   readonly nowMs: number;

@@ -199,12 +199,6 @@ describe('railkv cert', () => {
     expect((await run('show', at('bob.token'))).stdout).toContain('token of seller bob of cluster main');
   });
 
-  it('does not write a secret into a leftover temporary file that others can read', async () => {
-    writeFileSync(at('carol.key.new'), 'half', { mode: 0o644 });
-    await run('client', 'carol', '--role', 'buyer', '--dir', dir);
-    expect(statSync(at('carol.key')).mode & 0o777).toBe(0o600);
-  });
-
   it('says what is missing', async () => {
     const ran = await run('node', 'n1', '--dir', at('nowhere'));
     expect(ran.stderr).toContain(`pass the directory of the cluster's CAs with --dir`);

@@ -29,6 +29,7 @@ import { renderTable, right } from '../../output/table.js';
 import { validityOf } from '../cert/cert-options.js';
 import { stepsAfterStart } from '../snapshot/restore-steps.js';
 import { restore } from '../snapshot/results.js';
+import { inputsOf, undecodableFiles } from '../undecodable-files.js';
 
 type DeployFlags = OptionsOf<typeof addDeploy>;
 
@@ -107,7 +108,7 @@ export function addDeploy(parent: Command, cli: Cli) {
         restore: values.restore === undefined ? undefined : restoreOf(values.restore),
         adopt: values.adopt,
         confirmReplacing: (clusterId) => confirmReplacing(clusterId, values, invocation),
-        checkContents: checkFares,
+        checkContents,
       });
       return resultOf({ ...report, restored }, values, invocation);
     }),
@@ -159,9 +160,18 @@ async function isRunning(clusterId: string, out: string, { host }: Invocation): 
   }
 }
 
-export async function checkFares({ config, processes, base }: Deployment): Promise<void> {
-  const fares = config.services?.fares;
-  if (fares === undefined || processes.services.length === 0) return;
+export async function checkContents({ config, processes, base }: Deployment): Promise<void> {
+  const services = processes.services.length === 0 ? undefined : config.services;
+  const inputs = inputsOf({ ...config, services, deploy: processes }, base);
+  // Loading the fares is the better check, because it knows which files of their folder are tables.
+  const faults = await undecodableFiles(inputs.filter(({ kind }) => kind !== 'fares'));
+  if (faults.length > 0)
+    throw new UsageError(
+      faults.map(({ message }) => message).join('\n'),
+      'correct these files, because the processes could not read them',
+    );
+  const fares = services?.fares;
+  if (fares === undefined) return;
   await loadFares(resolve(base, fares)).catch((error: unknown) => {
     if (!(error instanceof FileError || error instanceof TextFileError)) throw error;
     throw new UsageError(error.message, 'correct the fares, because the services would not start with them');

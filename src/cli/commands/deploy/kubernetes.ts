@@ -21,7 +21,7 @@ import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { outputOption } from '../../options.js';
 import { validityOf } from '../cert/cert-options.js';
-import { checkFares } from './deploy.js';
+import { checkContents } from './deploy.js';
 
 const NOTES =
   'The Helm chart in deploy/chart runs this command in its pods. To operate a cluster on Kubernetes, follow docs/kubernetes.md.';
@@ -60,7 +60,7 @@ function partsOf({ host, terminal }: Invocation): ReleaseParts {
       packageRoot: packageRoot(fileURLToPath(import.meta.url)),
       version: host.version,
       validity: validityOf({ days: '365' }, terminal.now()),
-      checkContents: checkFares,
+      checkContents,
     },
   };
 }

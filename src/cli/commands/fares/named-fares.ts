@@ -21,15 +21,19 @@ type NamedFlags = OptionsOf<typeof soldFareOptions> & CommonFlags;
 
 /** @throws UsageError if no fare file was given, or if they are invalid */
 export async function namedFares(path: string | undefined, values: NamedFlags): Promise<FareTable> {
-  const named = path === undefined ? configuredFares(values.config) : { fares: path };
+  const named: FareOrigin | undefined = path === undefined ? configuredFares(values.config) : { fares: path };
   if (named?.fares === undefined)
     throw new UsageError(
       'no fare file was given',
       'pass a fare file or a folder, or set services.fares in the cluster file',
     );
   try {
-    const { fareProduct = named.fareProduct, fareMedium = named.fareMedium } = values;
-    return await loadOrigin({ ...named, fareProduct, fareMedium });
+    const {
+      fareProduct = named.fareProduct,
+      fareMedium = named.fareMedium,
+      faresEncoding = named.faresEncoding,
+    } = values;
+    return await loadOrigin({ ...named, fareProduct, fareMedium, faresEncoding });
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new UsageError(error.message, 'correct the file; docs/fares.md describes the formats');
@@ -40,8 +44,9 @@ function configuredFares(option: string | undefined): FareOrigin | undefined {
   if (option === undefined && !existsSync(DEFAULT_CONFIG)) return undefined;
   const { path, config, places } = readClusterFile(option);
   const { fares, fareProducts, fareMedium } = config.services ?? {};
-  const own = ownFares({ fareProduct: fareProducts, fareMedium, ...rememberedFeed(places.data) });
-  return fares === undefined ? own : { ...own, fares: resolve(dirname(path), fares), isTrial: false };
+  const remembered = { fareProduct: fareProducts, fareMedium, ...rememberedFeed(places.data) };
+  if (fares === undefined) return ownFares(remembered);
+  return ownFares({ ...remembered, fares: resolve(dirname(path), fares), trialFares: undefined });
 }
 
 export function renderNotes({ notes, isTrial }: FareTable): string {

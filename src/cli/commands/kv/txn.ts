@@ -1,9 +1,11 @@
 /** `railkv kv txn`: runs a transaction that is given as JSON, in the form that the SDK's `kv.txn` takes. */
+
 import type { Command } from '@commander-js/extra-typings';
 import type { KvOperation, KvOperationResult, KvTransaction } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { TXN_BYTES_MAX } from '../../../proto/kv-txn.js';
+import { decodeText, EncodingError } from '../../../text/encoding.js';
 import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
@@ -70,9 +72,10 @@ async function readInput({ terminal }: Invocation): Promise<string> {
       'divide the transaction: it may have 256 KiB of keys and values',
     );
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    throw new UsageError('standard input is not UTF-8', 'encode the transaction in UTF-8');
+    return decodeText(Buffer.from(bytes), { path: '/dev/stdin' });
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error;
+    throw new UsageError(`standard input:${error.line}: ${error.message}`, 'encode the transaction in UTF-8');
   }
 }
 

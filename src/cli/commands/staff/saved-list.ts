@@ -12,6 +12,7 @@ import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { TICKET_LIST_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { readDecoded, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
 import { factsOf, NOT_FOUND, type Verdict } from './verdict.js';
@@ -95,7 +96,7 @@ export function saveList(path: string, header: ListHeader, orders: readonly List
 
 /** @throws UsageError if the file cannot be read or is not a list */
 export function readList(path: string): SavedList {
-  const list = listSchema.safeParse(parseJson(read(path))).data;
+  const list = listSchema.safeParse(parseJson(read(path, readDecoded))).data;
   if (list !== undefined) return list;
   throw new UsageError(
     `${path} is not a ticket list, or is corrupt`,
@@ -152,10 +153,11 @@ export function checkOffline(
   };
 }
 
-function read(path: string): string {
+function read(path: string, decode = (file: string) => readFileSync(file, 'utf8')): string {
   try {
-    return readFileSync(path, 'utf8');
+    return decode(path);
   } catch (error) {
+    if (error instanceof TextFileError) throw new UsageError(error.message, 'or save the list again');
     throw new UsageError(`cannot read ${path}: ${whyUnreadable(error)}`, 'check the name of the list');
   }
 }

@@ -2,11 +2,12 @@
  * Remembers the feed and the fares of `railkv start` in the data directory. A later start then charges the same fares, and puts the
  * trains of a newer feed on the same lines with the same seats, although the options are not repeated.
  */
-import { existsSync, renameSync, writeFileSync } from 'node:fs';
+
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
+import { replaceFile } from '../../../ops/local-cluster/replace-file.js';
 import { MODES } from '../../../railway/timetable/transport-mode.js';
-import { readTextFile } from '../../../text/text-file.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 
 const FILE = '.feed.json';
@@ -23,6 +24,7 @@ const schema = z
     trialFares: z.literal(true),
     fareProduct: z.array(z.string()).readonly(),
     fareMedium: z.string(),
+    faresEncoding: z.string(),
     layout: path,
     lineBy: z.string(),
     linesPerGroup: z.string(),
@@ -40,12 +42,11 @@ export const hasRememberedFeed = (data: string): boolean => existsSync(join(data
 /** @throws FileError if the file is invalid */
 export function rememberedFeed(data: string): RememberedFeed {
   const file = join(data, FILE);
-  return existsSync(file) ? parseYaml(readTextFile(file), file, schema) : {};
+  return existsSync(file) ? parseYaml(readFileSync(file, 'utf8'), file, schema) : {};
 }
 
 /** Stores the fields of `values` that a later start needs, with absolute paths. */
 export function rememberFeed(data: string, values: RememberedFeed): void {
   const file = join(data, FILE);
-  writeFileSync(`${file}.new`, `${JSON.stringify(schema.parse(values), undefined, 2)}\n`, { flush: true });
-  renameSync(`${file}.new`, file);
+  replaceFile(file, `${JSON.stringify(schema.parse(values), undefined, 2)}\n`);
 }

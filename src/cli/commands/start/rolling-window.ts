@@ -2,17 +2,18 @@
  * Keeps the sample timetable or the user's feed on sale while `railkv start` runs, and across its restarts. It only adds dates: it never
  * amends or cancels a published run.
  */
-import { existsSync, renameSync, writeFileSync } from 'node:fs';
+
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import type { RailkvClient } from '../../../client/index.js';
+import { replaceFile } from '../../../ops/local-cluster/replace-file.js';
 import { TimetableFollower } from '../../../railway/timetable/follow/follower.js';
 import type { SourceOptions } from '../../../railway/timetable/publish/source.js';
 import { MODES } from '../../../railway/timetable/transport-mode.js';
 import { addDays } from '../../../rules/dates.js';
 import { escapeForTerminal } from '../../../text/escape.js';
-import { readTextFile } from '../../../text/text-file.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 import { errorReportOf } from '../../output/errors.js';
@@ -57,7 +58,7 @@ export interface WindowOptions {
 
 function storedIn(data: string): z.output<typeof schema> | undefined {
   const file = join(data, WINDOW_FILE);
-  return existsSync(file) ? parseYaml(readTextFile(file), file, schema) : undefined;
+  return existsSync(file) ? parseYaml(readFileSync(file, 'utf8'), file, schema) : undefined;
 }
 
 /** Whether a start has published the sample timetable into the cluster of this data directory. */
@@ -69,8 +70,7 @@ export class RollingWindow {
   /** Makes this and later starts keep the feed on sale. */
   adopt(clusterId: string, feed: FeedWindow | 'sample'): void {
     const file = join(this.options.data, WINDOW_FILE);
-    writeFileSync(`${file}.new`, `${JSON.stringify({ clusterId, feed }, undefined, 2)}\n`, { flush: true });
-    renameSync(`${file}.new`, file);
+    replaceFile(file, `${JSON.stringify({ clusterId, feed }, undefined, 2)}\n`);
   }
 
   /** Publishes the dates that were missed while the cluster was stopped. @returns a summary, or undefined if there is nothing to report */

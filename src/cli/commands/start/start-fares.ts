@@ -48,7 +48,13 @@ export function keptSettings(
       '--trial-fares applies only to a GTFS feed, but no feed was given',
       'add --feed PATH',
     );
-  return { ...remembered, fares: undefined, feedWithFares: undefined, trialFares: undefined };
+  return {
+    ...remembered,
+    fares: undefined,
+    feedWithFares: undefined,
+    trialFares: undefined,
+    faresEncoding: undefined,
+  };
 }
 
 /** Returns the user's fares. They have no path if the user's feed has none, because the sample's fares fit only the sample. */
@@ -59,9 +65,12 @@ export function ownFares({
   feed,
   fareProduct,
   fareMedium,
+  encoding,
+  faresEncoding,
 }: RememberedFeed): FareOrigin {
-  if (trialFares === true) return { fares: feed, isTrial: true };
-  return { fares: fares ?? feedWithFares, fareProduct, fareMedium };
+  if (trialFares === true) return { fares: feed, isTrial: true, faresEncoding: faresEncoding ?? encoding };
+  const ofFeed = fares === undefined && feedWithFares === feed ? encoding : undefined;
+  return { fares: fares ?? feedWithFares, fareProduct, fareMedium, faresEncoding: faresEncoding ?? ofFeed };
 }
 
 export const usesSandboxBank = ({ config }: ClusterFile): boolean =>

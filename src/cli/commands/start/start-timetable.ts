@@ -73,6 +73,7 @@ export async function startTimetable(
           sold: {
             fareProduct: values.fareProduct ?? services?.fareProducts,
             fareMedium: values.fareMedium ?? services?.fareMedium,
+            faresEncoding: values.faresEncoding ?? values.encoding,
           },
           trial: given.trialFares
             ? 'given'
@@ -93,7 +94,9 @@ export async function startTimetable(
     !hasRememberedFeed(data) &&
     (given.feed ?? given.fares) === undefined &&
     (given.sample !== false || hasSample(data));
-  const fares = isSample ? { fares: join(examples, 'sample-fares') } : ownFares(saved);
+  const fares = isSample
+    ? { fares: join(examples, 'sample-fares') }
+    : ownFares(services?.fares === undefined ? saved : { ...saved, encoding: undefined });
   const isTrial = fares.isTrial === true && services?.fares === undefined && given.services;
   if (isTrial && !usesSandboxBank(file))
     throw new UsageError(

@@ -47,7 +47,7 @@ export const feedOptions = optionGroup((command: Command) =>
     .option('--layout <file>', 'layout file with the coaches and seats of the trains')
     .option(
       '--encoding <name>',
-      'encoding of non-Unicode files, if it cannot be detected: windows-1252, gb18030',
+      'encoding of the files without a byte order mark, such as gb18030 or windows-1252 (default: utf-8)',
     ),
 );
 

@@ -133,7 +133,8 @@ async function importFeed(path: string, values: ImportFlags, invocation: Invocat
   const source = sourceOptions(path, { ...values, layout: layoutFor(values, invocation) }, terminal.now());
   const published = publishedIdsFor(values, flags, invocation);
   const plan = await readSource({ ...source, lines: values.line, railway: flags.railway, published });
-  const feed = { path, plan, sold: values, fares: await checkFeedFares(path, plan, values) };
+  const sold = { faresEncoding: values.encoding, ...values };
+  const feed = { path, plan, sold, fares: await checkFeedFares(path, plan, sold) };
   const { saleOf, warnings } = await saleSchedule(
     rules,
     plan,

@@ -1,10 +1,9 @@
 /** Finds the seat layout with which `railkv start --feed` publishes trains, so that later imports give them the same seats. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { findSeeds } from '../../../ops/launch/seeds.js';
 import { type ClusterFile, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
-import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 import type { Invocation } from '../../invocation.js';
@@ -34,7 +33,7 @@ export function layoutFor(
   const nodes = file.config.nodes.map(({ client }) => canonical(client));
   const seeds = findSeeds({ cluster, config, env: terminal.env });
   if (!seeds.some((seed) => nodes.includes(canonical(seed)))) return undefined;
-  const { feed } = parseYaml(readTextFile(path), path, schema);
+  const { feed } = parseYaml(readFileSync(path, 'utf8'), path, schema);
   const saved = feed === 'sample' ? undefined : feed.layout;
   if (saved !== undefined)
     note(`seats: from ${saved}, which railkv start saved; --layout FILE gives others\n`);

@@ -24,7 +24,7 @@ import { readIfThere, writeDurably } from '../../../server/main/durable-file.js'
 import { serverFlags } from '../../../server/main/process-memory.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { addressesOf, checkPortsFree } from '../../local-cluster/ports.js';
-import { hasContent, modeOf, replaceFile } from '../folder-files.js';
+import { hasContent, modeOf, placeFile } from '../folder-files.js';
 import { type MachineManifest, type ManifestNode, PLACES } from '../machine-manifest.js';
 import { readMachineFolder } from './copied-folder.js';
 import {
@@ -290,7 +290,7 @@ function installFiles(
     const isSame = hasContent(place, content);
     if (isSame && !file.secret) chmodSync(place, modeOf(file));
     else if (!isSame || !isPrivate(place, target))
-      replaceFile(place, content, modeOf(file), file.secret ? target.owner : undefined);
+      placeFile(place, content, modeOf(file), file.secret ? target.owner : undefined);
     if (!isSame) changed.push(place);
   }
   return { files, changed, present };

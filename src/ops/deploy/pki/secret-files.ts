@@ -1,22 +1,13 @@
 /** Reads and writes key and certificate files. Only the owner can read a key (mode 0600), and no file is overwritten by accident. */
 
-import {
-  closeSync,
-  existsSync,
-  fchmodSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { PRIVATE_FILE, PUBLIC_FILE } from '../../../env/private-files.js';
 import { CommandFailed } from '../../../text/command-failed.js';
+import { readKeyFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
+import { replaceFile } from '../../local-cluster/replace-file.js';
 
 export interface NewFile {
   readonly path: string;
@@ -42,15 +33,7 @@ export function writeNewFiles(
   }
   for (const { path, text, secret } of files) {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    const temporary = `${path}.new`;
-    rmSync(temporary, { force: true }); // Never reuse a leftover file: it may have wider permissions or be a symlink.
-    const mode = secret ? PRIVATE_FILE : PUBLIC_FILE;
-    const file = openSync(temporary, 'wx', mode);
-    fchmodSync(file, mode); // The umask has narrowed the mode of a public file.
-    writeFileSync(file, text);
-    fsyncSync(file);
-    closeSync(file);
-    renameSync(temporary, path);
+    replaceFile(path, text, secret ? PRIVATE_FILE : PUBLIC_FILE);
   }
 }
 
@@ -62,8 +45,9 @@ export function writeNewFiles(
  */
 export function readPem(path: string, what: string, next: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readKeyFile(path);
   } catch (error) {
+    if (error instanceof TextFileError) throw new UsageError(error.message, next);
     throw new UsageError(`cannot read ${what} ${path}: ${whyUnreadable(error)}`, next);
   }
 }

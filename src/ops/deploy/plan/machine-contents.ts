@@ -14,7 +14,7 @@ import type { DeploySection } from './deploy-section.js';
 import { type Deployment, hostOf, machineOf, suffixOf } from './deployment.js';
 import { SECRETS } from './generated-secrets.js';
 import type { DeploymentRecord } from './record.js';
-import { isGenerated, type SourceFile, sourceFilesOf } from './source-files.js';
+import { contentToCopy, isGenerated, type SourceFile, sourceFilesOf } from './source-files.js';
 
 export interface MachineSources {
   readonly deployment: Deployment;
@@ -271,20 +271,20 @@ export class MachineContents {
     if (file.isSecret) {
       const content = isGenerated(file, authorityPath)
         ? authority.secret(basename(file.path))
-        : readFileSync(file.path);
+        : contentToCopy(file.path);
       this.#add(`etc/secrets/${name}`, content, true);
       return `secrets/${name}`;
     }
     if (this.sources.sharesFiles && !file.path.startsWith(`${PLACES.secrets}/`)) return file.path;
     if (statSync(file.path).isDirectory()) {
       for (const path of filesIn(file.path).filter((each) => !/(^|\/)\./.test(each)))
-        this.#add(`etc/files/${name}/${path}`, readFileSync(join(file.path, path)));
+        this.#add(`etc/files/${name}/${path}`, contentToCopy(join(file.path, path)));
       return `files/${name}`;
     }
     // A single file keeps its name, which selects its reader. OPTIONS cannot hold every character of a name.
     const names = [basename(file.path), `file${extname(file.path)}`];
     const kept = names.find((each) => /^[\w.-]+$/.test(each)) ?? 'file';
-    const content = readFileSync(file.path);
+    const content = contentToCopy(file.path);
     this.#add(`etc/files/${name}/${kept}`, content, content.includes('PRIVATE KEY-----'));
     return `files/${name}/${kept}`;
   }

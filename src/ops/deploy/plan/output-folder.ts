@@ -1,7 +1,7 @@
 /** Brings one generated folder up to date, and reports the files that change. */
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type FolderFile, filesIn, hasContent, modeOf, replaceFile } from '../folder-files.js';
+import { type FolderFile, filesIn, hasContent, modeOf, placeFile } from '../folder-files.js';
 
 export interface FolderChanges {
   readonly added: readonly string[];
@@ -27,7 +27,7 @@ export function updateFolder(
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     for (const path of removed) rmSync(join(folder, path));
     removeEmptyFolders(folder, '', isKept);
-    for (const file of differing) replaceFile(join(folder, file.path), file.content, modeOf(file));
+    for (const file of differing) placeFile(join(folder, file.path), file.content, modeOf(file));
     if (wanted.has('install.sh')) chmodSync(join(folder, 'install.sh'), 0o755);
   }
   return {

@@ -143,14 +143,15 @@ export function fareOriginOf(
   section: ConfiguredServices | undefined,
   place: PathResolver,
 ): FareOrigin | undefined {
-  if (values.trialFares !== undefined) return { fares: values.trialFares, isTrial: true };
+  const { faresEncoding } = values;
+  if (values.trialFares !== undefined) return { fares: values.trialFares, isTrial: true, faresEncoding };
   if (values.fares === false) return { fares: undefined };
   const {
     fares = place(section?.fares),
     fareProduct = section?.fareProducts,
     fareMedium = section?.fareMedium,
   } = values;
-  return fares === undefined ? undefined : { fares, fareProduct, fareMedium };
+  return fares === undefined ? undefined : { fares, fareProduct, fareMedium, faresEncoding };
 }
 
 /** A process that only notifies need not have the barcode key. Its e-mails then have no QR code. */

@@ -31,11 +31,7 @@ export async function checkFeedFares(
     return fares === undefined ? { kind: 'none' } : { kind: 'usable', fares, ...countJourneys(fares, plan) };
   } catch (error) {
     if (!(error instanceof TimetableError)) throw error;
-    const isEncoding = error.findings[0]?.code === 'NOT_UTF8';
-    return {
-      kind: 'unusable',
-      why: `${error.message}${isEncoding ? ' (which does not apply to fares)' : ''}`,
-    };
+    return { kind: 'unusable', why: error.message };
   }
 }
 

@@ -28,6 +28,8 @@ export interface SoldFares {
   readonly fareProduct?: readonly string[] | undefined;
   /** A fare_media_id. The prices for other media are ignored. */
   readonly fareMedium?: string | undefined;
+  /** The encoding of the fare files that have no byte order mark. The default is UTF-8. */
+  readonly faresEncoding?: string | undefined;
 }
 
 export interface Price {

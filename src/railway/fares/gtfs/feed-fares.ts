@@ -48,7 +48,7 @@ const FARE_FILES = [
  */
 export async function readFeedFares(path: string, sold: SoldFares = {}): Promise<FeedFares | undefined> {
   const hash = createHash('sha256').update(JSON.stringify([sold.fareProduct, sold.fareMedium]));
-  const feed = hashing(await openFeed(path), hash);
+  const feed = hashing(await openFeed(path, sold.faresEncoding), hash);
   try {
     const misnamed = FARE_FILES.find((file) => feed.isMisnamed(file));
     if (misnamed !== undefined) throw new TimetableError(feed.missing(misnamed));

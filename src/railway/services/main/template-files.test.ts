@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import iconv from 'iconv-lite';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { MESSAGE_KINDS, messagesOf } from '../notifications/message.js';
 import { TEMPLATE_NAMES } from '../notifications/templates.js';
@@ -13,6 +13,7 @@ const SHIPPED = fileURLToPath(new URL('../../../../examples/messages', import.me
 let own: string;
 beforeEach(() => {
   own = temporaryFolder();
+  return () => void vi.unstubAllEnvs();
 });
 
 it('custom templates override some built-in ones, and the others remain', () => {
@@ -65,29 +66,18 @@ it.each<[string | Buffer, string]>([
   ['{\\rtf1\\ansi On}', ':1: the file is rich text'],
   ['On\nCaf\ufffd', ':2: the line has a control character or a garbled one'],
   [Buffer.from('PK\x03\x04\0\0\xff', 'latin1'), ':1: the file is not plain text'],
-  [Buffer.concat([Buffer.from('It’s on\n'), Buffer.from([0x92])]), ':2: the line is not UTF-8'],
-  [iconv.encode('On\nВаши билеты', 'windows-1251'), ':2: the text is neither UTF-8 nor English'],
+  [Buffer.concat([Buffer.from('It’s on\n'), Buffer.from([0x92])]), ':2: the text is not UTF-8'],
+  [iconv.encode('On\nВаши билеты', 'windows-1251'), ':2: the text is not UTF-8'],
 ])('the template %j is rejected with its line and cause', (content, diagnostic) => {
   save('en/sold.txt', content);
   expect(() => rendered('en')).toThrow(`${join(own, 'en/sold.txt')}${diagnostic}`);
 });
 
 it.each(['gbk', 'utf-16'])('every built-in template reads the same if it is saved in %s', (encoding) => {
+  vi.stubEnv('RAILKV_ENCODING', `${own}=gbk`);
   for (const name of TEMPLATE_NAMES)
     save(name, iconv.encode(readFileSync(join(SHIPPED, name), 'utf8'), encoding));
   for (const kind of MESSAGE_KINDS) expect(rendered('zh', kind)).toEqual(rendered('zh', kind, SHIPPED));
-});
-
-it('an English template may be in windows-1252 or GBK, but a Chinese one in Big5 is rejected', () => {
-  for (const [subject, encoding] of [
-    ['We’ve booked your café seat – €5', 'windows-1252'],
-    ['Thanks，中国铁路', 'gbk'],
-  ] as const) {
-    save('en/sold.txt', iconv.encode(subject, encoding));
-    expect(rendered('en').subject).toBe(subject);
-  }
-  save('zh/sold.txt', iconv.encode('購票成功：{train}次\n您的車票已出票，祝您旅途愉快。', 'big5'));
-  expect(() => rendered('zh')).toThrow('sold.txt:1: the text is neither UTF-8 nor simplified Chinese in GBK');
 });
 
 it('file names are matched loosely, stray files are ignored, and unknown or duplicate ones are rejected', () => {

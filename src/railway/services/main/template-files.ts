@@ -1,11 +1,10 @@
 /** Reads the message templates: the built-in ones, and a railway's own templates that override them. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { EncodingError } from '../../../text/encoding.js';
+import { decodeText, EncodingError } from '../../../text/encoding.js';
 import { FileError } from '../../../text/file-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
 import { TEMPLATE_NAMES, type TemplateFile, Templates } from '../notifications/templates.js';
-import { decodeTemplate } from './template-encoding.js';
 
 /** Files that operating systems, archivers and editors leave in a folder, and notes for its owner. */
 const STRAY = /^(\.|~\$|#|readme|thumbs\.db$|desktop\.ini$|__macosx$)|(~|\.(bak|orig|old|swp|tmp))$/i;
@@ -32,7 +31,7 @@ function filesIn(folder: string): readonly TemplateFile[] {
       );
     else if (twin !== undefined)
       diagnostics.push(`${path}: ${twin.path} is the same message: remove one of them`);
-    else files.set(name, { path, name, text: textOf(path, name) });
+    else files.set(name, { path, name, text: textOf(path) });
   }
   if (diagnostics.length > 0) throw new FileError(diagnostics);
   return [...files.values()];
@@ -59,13 +58,13 @@ function namesIn(folder: string): readonly string[] {
   });
 }
 
-function textOf(path: string, name: string): string {
+function textOf(path: string): string {
   const bytes = readable(path, () => readFileSync(path));
   try {
-    return decodeTemplate(bytes, name.startsWith('zh/') ? 'zh' : 'en');
+    return decodeText(bytes, { path });
   } catch (error) {
     if (!(error instanceof EncodingError)) throw error;
-    throw new FileError([`${path}:${error.line}: ${error.message}: save the file as plain text in UTF-8`]);
+    throw new FileError([`${path}:${error.line}: ${error.message}`]);
   }
 }
 

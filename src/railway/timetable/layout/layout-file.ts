@@ -9,7 +9,7 @@ import { parseYaml } from '../../../text/yaml-file.js';
 import { layoutFile, type SeatLayouts, seatLayouts, TEXT_KEYS } from './seat-layouts.js';
 
 /**
- * @param encoding The encoding to use if the file is not Unicode.
+ * @param encoding The encoding to use if the file has no byte order mark.
  * @throws FileError if the file is unreadable or invalid
  */
 export function readLayouts(path: string, encoding?: string): SeatLayouts {

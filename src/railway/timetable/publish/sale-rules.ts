@@ -110,7 +110,11 @@ async function readOpeningTimes(
     throw new TableError('BAD_CSV', line, message);
   };
   try {
-    const source = { encoding: encoding && encodingNamed(encoding), read: () => createReadStream(path) };
+    const source = {
+      path,
+      encoding: encoding && encodingNamed(encoding, '--encoding'),
+      read: () => createReadStream(path),
+    };
     for await (const row of readTable(source, { required: ['station', 'opens'], onOverlong: refuse })) {
       const [station, time] = [row.get('station'), row.get('opens')];
       const timeS = gtfsTime(time) ?? DAY_S;

@@ -18,7 +18,7 @@ export interface SourceOptions extends Omit<TimetableOptions, 'layouts'> {
 /** @throws UsageError if the feed, the layout file or the encoding is not usable */
 export async function readSource(options: SourceOptions): Promise<TimetablePlan> {
   const { path, layout, ...rest } = options;
-  const encoding = options.encoding === undefined ? undefined : codePage(options.encoding);
+  const encoding = options.encoding === undefined ? undefined : encodingNamed(options.encoding, '--encoding');
   const layouts = typeof layout === 'object' ? layout : layoutsOf(layout, encoding);
   try {
     const plan = await readTimetable(path, { ...rest, layouts, encoding });
@@ -46,15 +46,6 @@ function withUnusedRules(plan: TimetablePlan, file: string, rules: readonly stri
     findings: [...warnings, ...plan.findings],
     findingCounts: new Map(plan.findingCounts).set(code, rules.length),
   };
-}
-
-function codePage(text: string): string {
-  const encoding = encodingNamed(text);
-  if (encoding !== undefined) return encoding;
-  throw new UsageError(
-    `--encoding ${text} is not a supported code page`,
-    'use one such as windows-1252, windows-1250 or gb18030; UTF-8 and UTF-16 are detected automatically',
-  );
 }
 
 function layoutsOf(path: string | undefined, encoding: string | undefined): SeatLayouts {
