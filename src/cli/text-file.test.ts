@@ -7,7 +7,7 @@ import { findSecurity } from '../ops/launch/security.js';
 import { findSeeds } from '../ops/launch/seeds.js';
 import { readClusterFile } from '../ops/local-cluster/cluster-file.js';
 import { readLayouts } from '../railway/timetable/layout/layout-file.js';
-import { readTextFile, TextFileError } from '../text/text-file.js';
+import { readKeyFile, readTextFile, TextFileError } from '../text/text-file.js';
 
 function written(content: string | Buffer): string {
   const path = join(temporaryFolder(), 'file.yaml');
@@ -50,6 +50,12 @@ it('cluster.yaml in GBK opens once RAILKV_ENCODING names that', () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(JSON.stringify(readClusterFile(path).config.brand)).toContain('中国铁路');
   expect(findSeeds({ cluster: undefined, config: path, env: {} })).toHaveLength(3);
+});
+
+it('a PEM file may have any line ends and remarks, but another secret must decode', () => {
+  const pem = Buffer.from('f\xfcr n1\r-----BEGIN X-----\rAA\r', 'latin1');
+  expect(readKeyFile(written(pem))).toContain('\n-----BEGIN X-----\nAA\n');
+  expect(() => readKeyFile(written(Buffer.from('pa\xdfwort', 'latin1')))).toThrow('the text is not UTF-8');
 });
 
 describe('a text file', () => {

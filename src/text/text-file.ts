@@ -30,7 +30,9 @@ export function readTextFile(path: string, encoding?: string): string {
  */
 export function readKeyFile(path: string): string {
   const bytes = readFileSync(path);
-  return bytes.includes('-----BEGIN') ? new TextDecoder().decode(bytes) : textOf(bytes, path);
+  return bytes.includes('-----BEGIN')
+    ? new TextDecoder().decode(bytes).replace(/\r(?!\n)/g, '\n')
+    : textOf(bytes, path);
 }
 
 /**

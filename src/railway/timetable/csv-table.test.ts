@@ -1,6 +1,7 @@
 import iconv from 'iconv-lite';
 import { describe, expect, it } from 'vitest';
-import { GOOD_FEED, planOf } from './testing/feeds.js';
+import { saleSchedule } from './publish/sale-rules.js';
+import { GOOD_FEED, planOf, writeFeed } from './testing/feeds.js';
 
 type Rewrite = (text: string) => string | Buffer;
 
@@ -100,6 +101,22 @@ describe('a table', () => {
   it('may have line breaks, tabs and fixed-width padding in its cells', async () => {
     const stops = String(GOOD_FEED['stops.txt']).replace('Köln Hbf', '"Köln\n\tHbf\0\0"');
     expect([...(await planOf({ 'stops.txt': stops })).runs()][0]?.stops[0]?.name).toBe('Köln Hbf');
+  });
+
+  it('of translations may have its header in any spelling', async () => {
+    const withHeader = (header: string) =>
+      planOf({ 'translations.txt': `${header}\nstops,stop_name,en,Cologne,K\n` });
+    for (const header of [
+      'TABLE_NAME,FIELD_NAME,LANGUAGE,TRANSLATION,RECORD_ID',
+      'Table Name,Field Name,language,translation,Record Id',
+    ])
+      expect(JSON.stringify((await withHeader(header)).lines)).toContain('Cologne');
+  });
+
+  it('of opening times finds a station whose name has a no-break space', async () => {
+    const table = `${writeFeed({ 'opens.csv': 'station,opens\nKöln\u00a0Hbf,08:30\n' })}/opens.csv`;
+    const { warnings } = await saleSchedule({ opens: { daysAhead: 14, timeS: 0, table } }, await planOf({}));
+    expect(warnings).toEqual([]);
   });
 
   it('is read in the code page that is named', async () => {

@@ -9,6 +9,7 @@ import type { Translation } from '../../rules/stations/translations.js';
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { plural } from '../../text/format.js';
 import type { CsvRow } from '../../text/table.js';
+import { columnName } from '../../text/table-form.js';
 import { readAdvisoryTable } from './csv-table.js';
 import { languageTagOf } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';
@@ -97,10 +98,11 @@ export async function readTranslations(feed: FeedSource, findings: Findings): Pr
   const faults = new Map<string, number[]>();
   let lacksColumn = false;
   const onHeader = (columns: readonly string[]): void => {
+    const has = (name: string): boolean => columns.map(columnName).includes(columnName(name));
     const needed = [['table_name'], ['field_name'], ['record_id', 'field_value']];
-    const missing = needed.find((names) => !names.some((name) => columns.includes(name)));
-    lacksColumn = missing !== undefined && !columns.includes('trans_id');
-    if (missing && lacksColumn && columns.includes('translation'))
+    const missing = needed.find((names) => !names.some(has));
+    lacksColumn = missing !== undefined && !has('trans_id');
+    if (missing && lacksColumn)
       findings.warn(
         'MISSING_COLUMN',
         FILE,

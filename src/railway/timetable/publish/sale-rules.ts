@@ -85,7 +85,10 @@ function codesByName(
   published: PublishedIds['stations'] = new Map(),
 ): ReadonlyMap<string, readonly string[]> {
   const by = (textsOf: (station: Station) => readonly string[]): [string, string[]][] =>
-    [...groupBy(stations, textsOf)].map(([text, named]) => [text, named.map(({ code }) => code)]);
+    [...groupBy(stations, textsOf)].map(([text, named]) => [
+      plainSpaces(text),
+      named.map(({ code }) => code),
+    ]);
   const names = new Set(stations.map(({ name }) => name));
   return new Map([
     ...by(({ name, also = [] }) => [name, ...also]),
@@ -97,6 +100,9 @@ function codesByName(
     ...by(({ code }) => [published.get(code)?.code ?? []].flat()),
   ]);
 }
+
+/** A name that is copied from a web page may have no-break spaces. */
+const plainSpaces = (text: string): string => text.replace(/\p{Zs}/gu, ' ');
 
 /** @returns the opening times in seconds since midnight, by station code */
 async function readOpeningTimes(
@@ -116,7 +122,7 @@ async function readOpeningTimes(
       read: () => createReadStream(path),
     };
     for await (const row of readTable(source, { required: ['station', 'opens'], onOverlong: refuse })) {
-      const [station, time] = [row.get('station'), row.get('opens')];
+      const [station, time] = [plainSpaces(row.get('station')), row.get('opens')];
       const timeS = gtfsTime(time) ?? DAY_S;
       if (timeS >= DAY_S) refuse(row.line, `"${time}" is not a time of day`);
       if (!codes.has(station))
