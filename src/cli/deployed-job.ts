@@ -39,7 +39,7 @@ export function reportState({ terminal }: Invocation, state: ProcessState['state
   }
 }
 
-/** Reports a failed attempt. A cluster that is down or not upgraded yet is no fault of the job. */
+/** Reports a failed attempt. A cluster that is down or still being upgraded is no fault of the job. */
 export function reportFailure(invocation: Invocation, error: unknown): void {
   const { exitCode, reason, message } = errorReportOf(error, false);
   const lacksCluster =

@@ -92,18 +92,6 @@ export const securityOptions = optionGroup((command: Command) =>
     .option('--token <file>', 'file with a token from railkv cert token (env RAILKV_TOKEN)'),
 );
 
-/** Makes the flag `alias` another name of the option `flag`, which `command` already has. The help does not list the alias. */
-export function aliasOption<C extends CommandUnknownOpts>(command: C, alias: string, flag: string): C {
-  const target = command.options.find(({ long }) => long === flag);
-  if (target === undefined) throw new Error(`${command.name()} has no option ${flag}`);
-  command
-    .addOption(new Option(target.flags.replace(flag, alias)).hideHelp())
-    .on(`option:${alias.slice(2)}`, (value: string | undefined) =>
-      command.setOptionValueWithSource(target.attributeName(), value ?? true, 'cli'),
-    );
-  return command;
-}
-
 export const railwayZoneOption = optionGroup((command: Command) =>
   command.addOption(new RailwayZoneOption().helpGroup(COMMON)),
 );

@@ -74,7 +74,7 @@ export type { KvApi };
  *   `metadata.key` and `metadata.requestId`) to `settle`.
  * - INVALID_REQUEST, MESSAGE_TOO_LARGE, UNAUTHENTICATED, TOKEN_EXPIRED, TLS_REQUIRED, PERMISSION_DENIED or WRONG_CLUSTER: change the request,
  *   the credentials or the seeds.
- * - VERSION_TOO_OLD or NOT_IMPLEMENTED: a node or a service is too old for the call. Finish the upgrade.
+ * - VERSION_TOO_OLD or NOT_IMPLEMENTED: the call needs a newer cluster. Finish the upgrade.
  *
  * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED, REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.
  *
@@ -219,14 +219,13 @@ export interface TicketsApi {
   /**
    * Reads the coaches of a train, with the seats that are free for a journey. A purchase that names one of them can still fail with
    * SEAT_TAKEN, because the map reserves nothing.
-   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND, or VERSION_TOO_OLD if the node has no seat maps.
+   * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
    */
   seats(trip: Trip, options?: ReadCallOptions): Promise<SeatMap>;
 
   /**
    * Takes free seats off general sale, or keeps them as a quota for passengers who board at one stop. `run` lists the blocks.
-   * @throws RailkvError BLOCK_EXISTS, SEAT_TAKEN, SEAT_NOT_FOUND, SOLD_OUT, CLASS_NOT_FOUND, RUN_NOT_FOUND, RUN_CHANGING, RUN_CANCELLED, or
-   *   VERSION_TOO_OLD until every node supports blocks (cluster level 16).
+   * @throws RailkvError BLOCK_EXISTS, SEAT_TAKEN, SEAT_NOT_FOUND, SOLD_OUT, CLASS_NOT_FOUND, RUN_NOT_FOUND, RUN_CHANGING or RUN_CANCELLED.
    */
   block(request: BlockRequest, options?: CommandOptions): Promise<Replayable>;
 
@@ -242,7 +241,7 @@ export interface TicketsApi {
    * @param options.date Lists only the runs with this date of origin.
    * @param options.nearDate Lists only the runs that have this date of origin, or travel while it is this date in any time zone.
    * @param options.cancelled Lists only the cancelled runs.
-   * @param options.lastDates Lists only this many last dates of each of the line's groups. Nodes older than 0.7 list all dates.
+   * @param options.lastDates Lists only this many last dates of each of the line's groups.
    * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
    * @throws RailkvError LINE_NOT_FOUND.
    */
@@ -259,7 +258,7 @@ export interface TicketsApi {
 
   /**
    * Follows the runs whose plan, sale, seats or orders change. Without a cursor, it begins with all runs. Read a run's state with `run`.
-   * @throws RailkvError CURSOR_EXPIRED, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError CURSOR_EXPIRED or LINE_NOT_FOUND.
    */
   changes(options?: LineFeedOptions): AsyncIterable<ChangeBatch<RunChange>>;
 
@@ -299,7 +298,7 @@ export interface TicketsApi {
    * is idempotent, and meant for the railway's administrators.
    * @param options.linesPerGroup How many new lines share a group, from 1 (the default) to 64. Lines whose ids are adjacent in
    *   byte order share one. A line whose id lies within the range of an existing group always joins that group.
-   * @throws RailkvError INVALID_REQUEST, or VERSION_TOO_OLD if `linesPerGroup` is above 1 before cluster level 24.
+   * @throws RailkvError INVALID_REQUEST.
    */
   registerLines(
     lines: readonly LineRegistration[],
@@ -309,7 +308,6 @@ export interface TicketsApi {
   /**
    * Changes the cluster's record of which lines have fares, which `lines` returns. The order service keeps the record up to date. The
    * call is idempotent, and needs the role `service` or `operator`.
-   * @throws RailkvError VERSION_TOO_OLD until every node supports the record.
    */
   recordFares(change: FareRecordChange, options?: CallOptions): Promise<void>;
 
@@ -328,14 +326,14 @@ export interface TicketsApi {
 
   /**
    * Replaces the times at which the sale of a run opens and closes. `{}` removes them. A sale that `setSale` closed stays closed.
-   * @throws RailkvError RUN_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError RUN_NOT_FOUND.
    */
   setSaleTimes(run: RunKey, sale: SaleTimes, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Reports how late a run is. The report replaces the previous one, unless that one is newer. Offers and orders show the delay, and a
    * buyer is notified when it first reaches 15, 30, 60 or 120 minutes. The sale still ends at the timetabled departure.
-   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD if a node or a connected notification service is too old.
+   * @throws RailkvError RUN_NOT_FOUND or RUN_CANCELLED.
    */
   setDelays(run: RunKey, report: DelayReport, options?: CommandOptions): Promise<Replayable>;
 
@@ -343,20 +341,19 @@ export interface TicketsApi {
    * Changes the stops or coaches of a published run. The new plan applies immediately. The run's orders are adjusted in the following
    * seconds: each order keeps or gets valid seats, or else is withdrawn (ended, with a refund of the whole fare). Its buyer is notified.
    * `run` shows the progress in `adjusting` and `effects`. Refunds cannot be undone, so call `previewAmend` first.
-   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, COACH_NOT_FOUND, INVALID_AMENDMENT, RUN_CHANGING, RUN_CANCELLED, or VERSION_TOO_OLD if
-   *   a node or a connected notification service is too old.
+   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, COACH_NOT_FOUND, INVALID_AMENDMENT, RUN_CHANGING or RUN_CANCELLED.
    */
   amend(amendment: Amendment, options?: CommandOptions): Promise<Amended>;
 
   /**
    * Cancels a run permanently. Its held and sold orders end with a refund of the whole fare, except those whose journeys have ended.
-   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED, VERSION_TOO_OLD, or INVALID_AMENDMENT if `sinceMs` is required.
+   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED, or INVALID_AMENDMENT if `sinceMs` is required.
    */
   cancelRun(cancellation: Cancellation, options?: CommandOptions): Promise<Amended>;
 
   /**
    * Corrects an amendment or a cancellation that took effect earlier than recorded. Orders that it then affects are adjusted.
-   * @throws RailkvError RUN_NOT_FOUND, INVALID_AMENDMENT or VERSION_TOO_OLD.
+   * @throws RailkvError RUN_NOT_FOUND or INVALID_AMENDMENT.
    */
   backdate(backdating: Backdating, options?: CommandOptions): Promise<Amended>;
 
@@ -366,29 +363,28 @@ export interface TicketsApi {
   /**
    * Starts the reversible first stage of a cancellation. The sale stops, and buyers are notified and may return their tickets without
    * a fee, but no order ends. `cancelRun` confirms it. The call changes nothing if the run is suspended, or after `resumeRun` with `lift`.
-   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, INVALID_AMENDMENT if `sinceMs` is required, or VERSION_TOO_OLD if a node or a
-   *   connected service is too old.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or INVALID_AMENDMENT if `sinceMs` is required.
    */
   suspendRun(request: SuspensionRequest, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Ends a suspension. The sale resumes, and buyers are notified.
    * @param options.lift Overrules the source of the suspension: `suspendRun` has no effect until this is called without `lift`.
-   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED or VERSION_TOO_OLD.
+   * @throws RailkvError RUN_NOT_FOUND or RUN_CANCELLED.
    */
   resumeRun(run: RunKey, options?: CommandOptions & { readonly lift?: boolean }): Promise<Replayable>;
 
   /**
    * Freezes a departed run permanently, so that it can be archived. It can still be read, but commands on it fail with RUN_RETIRED. The
    * call is idempotent, and needs the role `operator`.
-   * @throws RailkvError RUN_IN_USE, RUN_NOT_FOUND, RUN_RETIRED or VERSION_TOO_OLD.
+   * @throws RailkvError RUN_IN_USE, RUN_NOT_FOUND or RUN_RETIRED.
    */
   seal(run: RunKey, options?: CallOptions): Promise<void>;
 
   /**
    * Permanently deletes a run that `seal` has frozen, and its orders. Save the results of `run` and `staff.orders` first, as `railkv
    * archive` does. The call is idempotent, and needs the role `operator`.
-   * @throws RailkvError RUN_IN_USE if the run is not sealed, RUN_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError RUN_IN_USE if the run is not sealed, or RUN_NOT_FOUND.
    */
   retire(run: RunKey, options?: CallOptions): Promise<void>;
 
@@ -506,13 +502,13 @@ export interface ClusterApi {
 
   /**
    * Sends a gateway's report to every node, for `railkv status`. It is not retried, because a gateway repeats it every few seconds.
-   * @returns The number of nodes that have stored it. A node before release 0.9 does not.
+   * @returns The number of nodes that have stored it.
    */
   reportGateway(report: GatewayReport, options?: CallOptions): Promise<number>;
 
   /**
    * Returns the list of withdrawn holders of each node that responds, in the format of withdrawn.txt. It needs no quorum, and is not
-   * retried. The text is empty if `knownDigests` has the list's digest, or if the node runs a release before 0.10.
+   * retried. The text is empty if `knownDigests` has the list's digest, or if the node runs release 0.9.
    * @throws RailkvError if no node responds.
    */
   withdrawals(

@@ -104,7 +104,7 @@ export interface HoldOptions {
   readonly room?: number;
   /**
    * The `orderId` of the buyer's hold on the same run that this order corrects. One command cancels that hold and places this order,
-   * which keeps the seats and expires no later. Below cluster level 29, the call fails with VERSION_TOO_OLD and changes nothing.
+   * which keeps the seats and expires no later.
    */
   readonly corrects?: string | undefined;
 }

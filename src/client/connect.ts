@@ -62,7 +62,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const search = new Search(context, placement, reads);
   const orderCommands = new OrderCommands(context, commands, () => tickets, placement);
   const services = new ServiceCalls(context, placement);
-  const ledger = new Ledger(context, placement, orderCommands);
+  const ledger = new Ledger(context, orderCommands);
   const tickets: Tickets = new Tickets(context, placement, commands, reads, search, orderCommands, feeds);
   const cluster = new ClusterCalls(context, placement);
   const orders = new Orders(context, services, orderCommands);
@@ -74,8 +74,8 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     ledger,
     messages: new Messages(services, ledger),
     payments: new Payments(services),
-    staff: new Staff(context, placement, reads, commands, tickets, cluster, feeds),
-    kv: new Kv(context, placement, commands, reads, feeds),
+    staff: new Staff(context, reads, commands, tickets, cluster, feeds),
+    kv: new Kv(context, commands, reads, feeds),
     cluster,
     operations: new Operations(context, placement),
     close: async () => {

@@ -52,7 +52,7 @@ export class ClientContext {
       (address) => transport.isSlow?.(address) === true,
     );
     this.leaders = new Leaders(this.directory, routes);
-    this.paths = new LeaderPaths(transport, env.clock, this.directory, routes);
+    this.paths = new LeaderPaths(transport, this.directory, routes);
     this.queries = new Queries(transport, env.clock, () => this.metadata);
     this.polls = new Queries(transport, env.clock, () => this.metadata);
     this.#commandTimeoutMs = options.commandTimeoutMs ?? COMMAND_TIMEOUT_MS;

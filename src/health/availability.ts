@@ -167,9 +167,9 @@ function servicePools(view: SalesView, network: Network): string[][] {
   if (!needsServices(view)) return [];
   const running = view.nodes.map(({ node }) => node.nodeId).filter((nodeId) => network.isRunning(nodeId));
   const reachesNode = ({ status }: ServiceView): boolean =>
-    running.some((nodeId) => !status?.faults?.some(({ node }) => node === nodeId));
+    running.some((nodeId) => !status?.faults.some(({ node }) => node === nodeId));
   const works = ({ status }: ServiceView, name: string): boolean =>
-    status?.services.includes(name) === true && !status.faults?.some(({ kind }) => DISABLING.includes(kind));
+    status?.services.includes(name) === true && !status.faults.some(({ kind }) => DISABLING.includes(kind));
   return ['orders', 'payments'].map((name) =>
     view.services
       .filter((service) => works(service, name) && reachesNode(service))
@@ -204,7 +204,7 @@ export function groupFacts(group: GroupView, network: Network): GroupFacts {
   };
 }
 
-/** The leader's own word comes first. An older leader does not give it, but its replicas report a divergence. */
+/** The replicas report a divergence too, because the leader's status may be missing. */
 const isRefusing = (group: GroupView): boolean =>
   group.leader?.status.refusal !== undefined ||
   lacksSpace(group) ||

@@ -126,7 +126,7 @@ export function certificateDaysLeft({ certificateUntilMs, wallClockMs }: NodeSta
   return certificateUntilMs === 0 ? undefined : Math.floor((certificateUntilMs - wallClockMs) / DAY_MS);
 }
 
-/** Returns what a node has stated about itself: to the caller, or else to a peer. It is undefined for an older node. */
+/** Returns what a node has stated about itself: to the caller, or else to a peer. */
 export function conditionOf(
   { nodes }: Pick<ClusterView, 'nodes'>,
   nodeId: string,

@@ -31,7 +31,7 @@ export function nodeCredentialProblems({ node: { nodeId }, status }: NodeView): 
       ...advice({ action: 'replace-credential', nodes, file: escapeControls(finding.file) }),
     };
   });
-  const expiry = expiryOf(status.certificateUntilMs, status.credentials, status.wallClockMs);
+  const expiry = expiryOf(status.credentials, status.wallClockMs);
   if (expiry === undefined) return problems;
   const { days, when, ca } = expiry;
   return [
@@ -53,10 +53,10 @@ export function serviceCredentialProblems(
   const name = `the services at ${address}`;
   const report = status?.credentials;
   const problems = (report?.findings ?? []).map((finding) => findingProblem(finding, address, name));
-  const expiry = expiryOf(status?.certificateUntilMs ?? 0, report, nowMs);
+  const expiry = expiryOf(report, nowMs);
   if (expiry === undefined) return problems;
   const { days, when, ca, first } = expiry;
-  const isPublic = first?.use === 'webhooks';
+  const isPublic = first.use === 'webhooks';
   const affected = isPublic ? "the payment provider's webhooks" : 'connections to them and from them';
   const renewal = isPublic ? 'renew it at its issuer, and replace its files' : RENEW_SERVICE;
   return [
@@ -76,7 +76,7 @@ export const gatewayCredentialProblems = (view: ClusterView): Problem[] =>
   gatewaysOf(view.nodes).flatMap(({ name: subject, caller, credentials }) => {
     const name = escapeControls(`the gateway ${caller} at ${subject}`);
     const expiring = credentials.certificates.flatMap((each): Problem[] => {
-      const expiry = expiryOf(each.notAfterMs, { certificates: [each], findings: [] }, clusterTimeMs(view));
+      const expiry = expiryOf({ certificates: [each], findings: [] }, clusterTimeMs(view));
       if (expiry === undefined) return [];
       const [affected, renewal] =
         each.use === 'https'
@@ -101,33 +101,29 @@ interface Expiry {
   readonly days: number;
   /** Completes "the certificate ...". */
   readonly when: string;
-  /** The certificate that expires first. An older process does not name it. */
-  readonly first: CertificateInUse | undefined;
+  /** The certificate that expires first. */
+  readonly first: CertificateInUse;
   /** The subject of the CA that expires, or an empty string. */
   readonly ca: string;
 }
 
-/** Returns the earliest of the certificates that expire soon. An older process states only `untilMs`, which is 0 without TLS. */
+/** Returns the earliest of the certificates that expire soon. */
 export function firstDue(
-  untilMs: number,
   report: CredentialReport | undefined,
   nowMs: number,
   warningDays: number,
-): Pick<CertificateInUse, 'notAfterMs'> | undefined {
-  return (report?.certificates ?? (untilMs === 0 ? [] : [{ notAfterMs: untilMs }]))
+): CertificateInUse | undefined {
+  return (report?.certificates ?? [])
     .filter((each) => expiresSoon(each, nowMs, warningDays * DAY_MS))
     .sort((a, b) => a.notAfterMs - b.notAfterMs)[0];
 }
 
-/** @param untilMs The earliest expiry among the certificates of a process, or 0 if it has none. */
-function expiryOf(untilMs: number, report: CredentialReport | undefined, nowMs: number): Expiry | undefined {
-  const due = firstDue(untilMs, report, nowMs, CERTIFICATE_DAYS);
-  if (due === undefined) return undefined;
-  const days = Math.floor((due.notAfterMs - nowMs) / DAY_MS);
-  const first = report?.certificates.find((each) => each === due);
-  const ca = escapeControls(first?.limitedBy ?? '');
-  const detail =
-    first === undefined ? '' : ` (${escapeControls(first.file)}${ca && `, through its CA ${ca}`})`;
+function expiryOf(report: CredentialReport | undefined, nowMs: number): Expiry | undefined {
+  const first = firstDue(report, nowMs, CERTIFICATE_DAYS);
+  if (first === undefined) return undefined;
+  const days = Math.floor((first.notAfterMs - nowMs) / DAY_MS);
+  const ca = escapeControls(first.limitedBy);
+  const detail = ` (${escapeControls(first.file)}${ca && `, through its CA ${ca}`})`;
   return {
     days,
     first,

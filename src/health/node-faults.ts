@@ -97,7 +97,7 @@ function slowWithoutFasterPeer({ node: { nodeId }, status }: NodeView, syncMs: n
   ];
 }
 
-/** Finds a skew that is still too small to stop a leader, and any skew of an older node. */
+/** Finds a skew that is still too small to stop a leader. */
 function skewedClock({ node, status }: NodeView): Problem[] {
   const heard = (status?.peers ?? []).filter((peer) => peer.heard);
   const offsets = heard.filter((peer) => Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS);

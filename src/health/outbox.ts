@@ -155,7 +155,7 @@ function messagesUnattended({ messages, messagesWaitMs }: OutboxStats, { cluster
   return {
     kind: 'orders-unattended',
     message: `notifications of ${plural(messages, 'order')} are pending, the oldest for ${formatElapsed(messagesWaitMs)}, and no service is processing them`,
-    next: `start the notification service: railkv services --cluster-id ${shellWord(cluster.clusterId)} --only notifications${cluster.sales === 'told' ? '; to turn notifications off for future orders without a price: railkv sales open' : ''}`,
+    next: `start the notification service: railkv services --cluster-id ${shellWord(cluster.clusterId)} --only notifications${cluster.sales === 'notify' ? '; to turn notifications off for future orders without a price: railkv sales open' : ''}`,
   };
 }
 

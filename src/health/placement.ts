@@ -22,8 +22,7 @@ export interface PlacementStatus {
   readonly running: readonly PlacementOperator[];
   /** True if more operators are in progress than `operators` says, because counting stops at OPERATORS_COUNTED. */
   readonly more: boolean;
-  /** Absent if the placement driver runs a version before 0.5. */
-  readonly replication?: Replication | undefined;
+  readonly replication: Replication;
 }
 
 export interface PlacementUnavailable {

@@ -80,7 +80,7 @@ export const problemsOf = (view: SalesView, placement?: PlacementStatus): Proble
   ...backupProblems(view),
   ...overloadNotes(view),
   ...levelHoldNotes(view),
-  ...replicationNotes(view, placement?.replication),
+  ...replicationNotes(placement?.replication),
 ];
 
 /**

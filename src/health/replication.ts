@@ -1,9 +1,8 @@
 /** The wanted and the actual replication of the groups, as the placement driver reports it, and the problems that it shows. */
 import type { OperationsApi, VoteCounts } from '../client/index.js';
-import { LEVEL_OF } from '../proto/versions.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
-import { type ClusterView, clusterLevel } from './cluster-view.js';
+import type { ClusterView } from './cluster-view.js';
 import { type Descriptor, healthOf, stateOf } from './node-state.js';
 import type { Problem } from './problem.js';
 import { advice } from './step.js';
@@ -34,13 +33,12 @@ export interface Replication {
   readonly unavailable: readonly string[];
 }
 
-/** @returns undefined if the leader of group 0 runs a version before 0.5. */
 export function replicationOf({
   replication,
   nodes,
-}: Awaited<ReturnType<OperationsApi['nodes']>>): Replication | undefined {
-  if (!replication) return undefined;
-  const { defaultReplicas, defaultAckQuorum, shapes, stalled, unexplainedLearners } = replication;
+}: Awaited<ReturnType<OperationsApi['nodes']>>): Replication {
+  const { defaultReplicas, defaultAckQuorum, shapes, stalled, stalledCount, unexplainedLearners } =
+    replication ?? {};
   const staying = nodes
     .map(({ node }) => node)
     .filter((node) => ['active', 'draining'].includes(stateOf(node)));
@@ -54,7 +52,7 @@ export function replicationOf({
       groups: shape.groups ?? [],
     })),
     stalled: (stalled ?? []).map(({ group, text }) => ({ group: group ?? 0, text: text ?? '' })),
-    stalledCount: replication.stalledCount ?? 0,
+    stalledCount: stalledCount ?? 0,
     unexplained: (unexplainedLearners ?? []).map(({ group, nodeId }) => ({
       group: group ?? 0,
       node: nodeId ?? '',
@@ -100,9 +98,8 @@ export function stalledProblems({ groups }: ClusterView, replication: Replicatio
   return problems;
 }
 
-export function replicationNotes(view: ClusterView, replication: Replication | undefined): Problem[] {
-  // Below this level, the suggested commands cannot record anything.
-  if (replication === undefined || (clusterLevel(view.nodes) ?? 0) < LEVEL_OF.intents) return [];
+export function replicationNotes(replication: Replication | undefined): Problem[] {
+  if (replication === undefined) return [];
   return [
     ...singleReplicas(replication),
     ...replication.shapes.filter(({ keepsAckQuorum }) => keepsAckQuorum).map(keptAckQuorum),

@@ -154,8 +154,7 @@ describe('railkv status', () => {
   it.each<[string, Shop]>([
     ['one process runs all services', {}],
     ['the services are spread', { processes: { 'a:1': running('orders'), 'b:1': running('payments') } }],
-    ['an older process runs them', { processes: { 'a:1': { ...running(ALL), faults: undefined } } }],
-    ['tickets have no price and no service runs', { sales: 'told', processes: {} }],
+    ['tickets have no price and no service runs', { sales: 'notify', processes: {} }],
   ])('needs no attention when %s', async (_, shop) => {
     const { stdout, code } = await statusOf(shop);
     expect(stdout).toMatch(/^ok passengers can buy; /);
@@ -169,7 +168,7 @@ describe('railkv status', () => {
       'no-order-service',
       '1 line has fares',
       {
-        sales: 'told',
+        sales: 'notify',
         processes: {},
         tickets: { lines: async () => [{ line: 'jinghu', name: '', group: 2, fares: 'assumed' }] },
       },

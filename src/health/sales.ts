@@ -1,7 +1,6 @@
 /** Finds the reasons, other than failed nodes, why passengers cannot buy: a missing service, or a timetable with nothing on sale. */
 
 import { type Line, type RailkvClient, RailkvError, type RunSummary } from '../client/index.js';
-import { LEVEL_OF } from '../proto/versions.js';
 import { type AmbiguousTrains, SHARED_SEATS_KEYS, UNAMENDED_KEYS } from '../rules/trains/ambiguous-trains.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
@@ -109,8 +108,7 @@ export async function viewSales(
     const roomNotes = settings === undefined ? [] : await roomCheck.notes(client, settings.rooms, timetable);
     known = { ...known, emptyDates, roomNotes, ambiguous, unamended, sharedSeats };
     // A failure of this listing is reported, because it may hide passengers who wait for a refund.
-    const maySuspend = view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= LEVEL_OF.corrections);
-    const suspended = maySuspend ? await findSuspended(client, lines, call) : [];
+    const suspended = await findSuspended(client, lines, call);
     return { ...known, lines, suspended };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;

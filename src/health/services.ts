@@ -55,7 +55,7 @@ export async function askDisconnected(
  */
 export function classifyLostNodes(service: ServiceView, view: ClusterView): ServiceView {
   const { status } = service;
-  if (status?.faults === undefined) return service;
+  if (status === undefined) return service;
   const network = new Network(view);
   const faults = status.faults.flatMap((fault) => {
     if (fault.node === undefined) return fault;

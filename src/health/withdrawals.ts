@@ -7,7 +7,7 @@ import type { SalesView } from './sales.js';
 
 interface Holder {
   readonly name: string;
-  /** Undefined if the process is too old to read a list. */
+  /** Undefined without TLS. */
   readonly list: WithdrawalSummary | undefined;
 }
 
@@ -43,19 +43,16 @@ export function withdrawalProblems({ nodes, services, callerWithdrawals }: Sales
   const newest = newestOf(processes, { name: 'this machine', list: callerWithdrawals });
   if (newest === undefined || newest.list.latestMs === 0) return [];
   const expected = `${newest.name} has ${describeList(newest.list)}`;
-  return processes
-    .filter(({ list }) => list?.checksum !== newest.list.checksum)
-    .map(({ name, list }) => ({
-      kind: 'withdrawals-differ',
-      subject: name.replace(/^\w+ at /, ''),
-      ...(list === undefined
-        ? {
-            message: `the release of ${name} is too old to refuse withdrawn holders, but ${expected}`,
-            next: 'upgrade it to 0.8 or later; until then, only a new CA and token key end their access there: docs/security.md#withdrawing-access',
-          }
-        : {
+  return processes.flatMap(({ name, list }): Problem[] =>
+    list === undefined || list.checksum === newest.list.checksum
+      ? []
+      : [
+          {
+            kind: 'withdrawals-differ',
+            subject: name.replace(/^\w+ at /, ''),
             message: `the list of withdrawn holders of ${name} differs, so a withdrawn holder may keep access there, or a lifted withdrawal still apply: it has ${describeList(list)}, and ${expected}`,
             next: 'run railkv deploy and install the folder of its machine, or copy the newest withdrawn.txt beside its client-ca.crt; a list that has just changed takes some seconds to spread',
-          }),
-    }));
+          },
+        ],
+  );
 }

@@ -6,20 +6,14 @@ export type NodeState = (typeof NODE_STATES)[number];
 export const NODE_HEALTHS = ['up', 'disconnected', 'down'] as const;
 export type NodeHealth = (typeof NODE_HEALTHS)[number];
 
-/** The wire numbers of the sales modes. 0 means "unchanged" in a request, and older versions, which support only `open`, also send 0. */
-const SALES_MODE_NUMBERS = { open: 1, told: 2, paid: 3 } as const;
+/** The wire numbers of the sales modes. 0 means "unchanged" in a request, and `open` in stored settings. */
+const SALES_MODE_NUMBERS = { open: 1, notify: 2, paid: 3 } as const;
 /**
- * The sales mode of a cluster. `open`: buyers buy directly and are not notified. `told`: order changes are recorded and buyers
- * are notified. `paid`: as `told`, and buyers must buy through the order service.
+ * The sales mode of a cluster. `open`: buyers buy directly and are not notified. `notify`: order changes are recorded and buyers
+ * are notified. `paid`: as `notify`, and buyers must buy through the order service.
  */
 export type SalesMode = keyof typeof SALES_MODE_NUMBERS;
 export const SALES_MODES = Object.keys(SALES_MODE_NUMBERS) as readonly SalesMode[];
-
-/** The modes as users write them. `notify` is the documented name of the mode that JSON and the SDK call `told`. */
-export const SALES_MODE_INPUTS = ['open', 'notify', 'paid', 'told'] as const;
-export const salesModeOf = (input: (typeof SALES_MODE_INPUTS)[number]): SalesMode =>
-  input === 'notify' ? 'told' : input;
-export const salesModeName = (mode: SalesMode): string => (mode === 'told' ? 'notify' : mode);
 
 export const salesToWire = (mode: SalesMode): number => SALES_MODE_NUMBERS[mode];
 export const salesFromWire = (wire: number | null | undefined): SalesMode =>

@@ -146,6 +146,8 @@ export class OlderFixture {
   async replay(steps: readonly Step[], passing: readonly string[] = PASSING): Promise<void> {
     expect(steps).not.toEqual([]);
     for (const { command, code, json } of steps)
-      expect.soft(await this.run(command), command).toMatchObject({ code, json: patternOf(json, passing) });
+      expect
+        .soft(await this.run(command.replace('doctor --again', 'doctor --recheck')), command)
+        .toMatchObject({ code, json: patternOf(json, passing) });
   }
 }

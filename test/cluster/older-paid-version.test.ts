@@ -43,7 +43,7 @@ async function expectOrdersGoOn(old: OlderFixture): Promise<void> {
 /** A message is named by its order's revision: 3 is the sale, 4 the refund, and 5 the arrival of the refunded money. */
 async function expectMessages({ receiving, railkv }: Cluster): Promise<void> {
   const received = () => new Set(readReceived(receiving.ledger).map(({ id }) => /(\w+#\d+)/.exec(id)?.[1]));
-  await expect.poll(async () => (await railkv.ledger.owed()).waiting, POLL).toBe(0);
+  await expect.poll(async () => (await railkv.ledger.listOutbox()).waiting, POLL).toBe(0);
   expect(received()).toEqual(
     new Set(['party#3', 'returned#3', 'returned#4', 'returned#5', 'last#3', 'waiting#3']),
   );

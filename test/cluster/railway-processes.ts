@@ -65,7 +65,14 @@ export class RailwayProcesses {
 
   /** @param trouble The fault rate in percent. */
   bank({ directory, port, address }: BankSetup, trouble = 0): ServerProcess {
-    const flags = ['--directory', directory, '--listen', `127.0.0.1:${port}`, '--trouble', String(trouble)];
+    const flags = [
+      '--directory',
+      directory,
+      '--listen',
+      `127.0.0.1:${port}`,
+      '--fault-rate',
+      String(trouble),
+    ];
     return this.#process('bank', ['payments', 'sandbox', ...flags], responds(`${address}/pay/none`));
   }
 

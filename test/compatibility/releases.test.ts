@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BREAKS, type Break } from '../../src/health/upgrade/breaks.js';
+import { RENAMES } from '../../src/ops/config/renames.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { readPage } from '../markdown.js';
 import { breaksBetween, type Surface } from './surface.js';
@@ -25,7 +26,22 @@ afterAll(() => rmSync(current, { recursive: true, force: true }));
 
 const KINDS = ['proto', 'sdk', 'cli', 'output', 'exits', 'http', 'config', 'errors', 'metrics'];
 const LISTED: readonly Break[] = Object.values(BREAKS);
-const ACCEPTED = LISTED.flatMap(({ surface = [] }) => surface);
+/** Differences that no program notices. */
+const HARMLESS = [
+  // These names are replaced before the schema sees them.
+  ...RENAMES.map(
+    ({ section, key, value }) =>
+      `cluster.yaml > ${section} > ${key} ${value ? `lost the value ${value}` : 'was removed'}`,
+  ),
+  ...['connect > result > Promise[0] > cluster', 'type ClusterApi'].map(
+    (api) =>
+      `railkv/client ${api} > serviceStatus > result > Promise[0] > faults changed from undefined | ReadonlyArray to ReadonlyArray`,
+  ),
+  // Nodes of 0.9 call PullPlacementParts.
+  'railkv.v1.Peer > PullPlacement was removed',
+];
+const BROKEN = LISTED.flatMap(({ surface = [] }) => surface);
+const ACCEPTED = [...BROKEN, ...HARMLESS];
 
 const differences = (kind: string): string[] =>
   breaksBetween(read(RELEASED, `${kind}.json`), read(current, `${kind}.json`));
@@ -36,7 +52,7 @@ it.each(KINDS)('a program for 0.9 finds all that %s.json records, except for the
 });
 
 it('lists no break of the surface that has not happened', () => {
-  expect(KINDS.flatMap(differences)).toEqual(expect.arrayContaining(ACCEPTED));
+  expect(KINDS.flatMap(differences)).toEqual(expect.arrayContaining(BROKEN));
 });
 
 it('records exactly the metrics that the manual lists', () => {

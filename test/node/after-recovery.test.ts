@@ -121,7 +121,7 @@ it.each([
   const { cluster } = await trainOnSale();
   onTestFinished(() => cluster.shutDown());
   const operator = await connect(cluster, 'operator');
-  await cluster.finish(operator.operations.setSettings({ sales: salesToWire('told') }));
+  await cluster.finish(operator.operations.setSettings({ sales: salesToWire('notify') }));
   await cluster.finish(
     operator.tickets.recordFares({ report: { withFares, withoutFares: [], othersAssumed: false } }),
   );

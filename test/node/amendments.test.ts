@@ -99,7 +99,7 @@ describe('cancelling a run', () => {
   });
 
   it('gives its notifications only to services that know amendments, and the other ones to any', async () => {
-    await start({ sales: 'told' });
+    await start({ sales: 'notify' });
     const bought = await cluster.finish(Promise.all(Array.from({ length: 20 }, (_, at) => buy(`p${at}`))));
     await cluster.finish(shop.railkv.tickets.amend({ ...STORM, baseVersion: 1, stops: await laterStops() }));
     await adjusted();

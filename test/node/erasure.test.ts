@@ -102,7 +102,7 @@ describe('erasing a buyer', () => {
 
   it('finds an undelivered notification of an order that is in no list, and can be forced', async () => {
     await start();
-    await shop.finish(shop.railkv.operations.setSettings({ sales: salesToWire('told') }));
+    await shop.finish(shop.railkv.operations.setSettings({ sales: salesToWire('notify') }));
     await cluster.run(2_000);
     await setContact();
     await shop.finish(

@@ -13,7 +13,7 @@ const SALES = 30;
 const POISONOUS = 3;
 
 it('buyers are notified once or the duplicate is counted, and an order whose message cannot be rendered blocks no other', async () => {
-  const { cluster, group } = await onSale({ sales: 'told' });
+  const { cluster, group } = await onSale({ sales: 'notify' });
   /** The message ids that were received for each order, including duplicates. */
   const heard = new Map<string, string[]>();
   let poisonous = '';

@@ -17,7 +17,7 @@ let client: RailkvClient;
 afterEach(() => cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
-  ({ cluster, group } = await onSale({ sales: 'told', ...options }));
+  ({ cluster, group } = await onSale({ sales: 'notify', ...options }));
   client = await connect(cluster, 'alice');
 }
 

@@ -25,9 +25,9 @@ beforeEach(async () => {
   sent = [];
   ({ cluster } = await onSale());
   buyer = await connect(cluster, 'alice');
-  await cluster.finish(buyer.operations.setSettings({ sales: salesToWire('told') }));
+  await cluster.finish(buyer.operations.setSettings({ sales: salesToWire('notify') }));
   await cluster.until(
-    () => cluster.live().every((node) => node.running.core.view.sales === 'told'),
+    () => cluster.live().every((node) => node.running.core.view.sales === 'notify'),
     'every node hears of it',
   );
 });
@@ -107,7 +107,11 @@ it('given-up messages can be listed in pages', async () => {
   for (const _ of [1, 2, 3]) {
     const reference = await buy();
     await cluster.finish(
-      railkv.ledger.told(reference, { revision: 1, failure: 'e-mail: 554' }, { buyer: 'alice' }),
+      railkv.ledger.recordNotification(
+        reference,
+        { revision: 1, failure: 'e-mail: 554' },
+        { buyer: 'alice' },
+      ),
     );
     await cluster.finish(buyer.tickets.refund(reference));
     await cluster.run(1_000);

@@ -3,7 +3,7 @@
  * command that marks its notification as delivered.
  */
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { Following, FollowOptions, OwedOrder, RailkvClient } from '../../src/client/index.js';
+import type { OutboxTask, RailkvClient, SubscribeOptions, Subscription } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { changeGroup, move } from '../sim/change-group.js';
@@ -23,9 +23,9 @@ afterEach(() => cluster.shutDown());
 async function toldSales(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await onSale(options));
   buyer = await connect(cluster, 'alice');
-  await cluster.finish(buyer.operations.setSettings({ sales: salesToWire('told') }));
+  await cluster.finish(buyer.operations.setSettings({ sales: salesToWire('notify') }));
   await cluster.until(
-    () => cluster.live().every((node) => node.running.core.view.sales === 'told'),
+    () => cluster.live().every((node) => node.running.core.view.sales === 'notify'),
     'every node hears of it',
   );
 }
@@ -51,26 +51,26 @@ class Teller {
   readonly again: string[] = [];
   /** If true, the service accepts tasks but never completes them. */
   silent = false;
-  #following: Following | undefined;
+  #following: Subscription | undefined;
 
   private constructor(readonly client: RailkvClient) {}
 
-  static async start(name: string, options: Partial<FollowOptions> = {}, silent = false): Promise<Teller> {
+  static async start(name: string, options: Partial<SubscribeOptions> = {}, silent = false): Promise<Teller> {
     const notifier = new Teller(await connect(cluster, name));
     notifier.silent = silent;
-    notifier.#following = notifier.client.ledger.follow(
-      { kinds: ['messages'], atOnce: 8, ...options },
+    notifier.#following = notifier.client.ledger.subscribe(
+      { kinds: ['messages'], concurrency: 8, ...options },
       (owed) => notifier.#take(owed),
     );
     return notifier;
   }
 
-  async #take({ buyer: whom, order, again }: OwedOrder): Promise<void> {
+  async #take({ buyer: whom, order, again }: OutboxTask): Promise<void> {
     if (this.silent) return await new Promise(() => {});
     this.told.push(order.reference);
     if (again === true) this.again.push(order.reference);
     const revision = order.changes?.length ?? 0;
-    await this.client.ledger.told(order.reference, { revision }, { buyer: whom });
+    await this.client.ledger.recordNotification(order.reference, { revision }, { buyer: whom });
   }
 
   stop(): Promise<void> | undefined {
@@ -127,7 +127,7 @@ describe('a pending outbox task', () => {
 
   it('goes to another consumer when one never responds, or to the same one again if there is no other', async () => {
     await toldSales();
-    const silent = await Teller.start('t1', { atOnce: 100 }, true);
+    const silent = await Teller.start('t1', { concurrency: 100 }, true);
     const sold = await buy(6);
     await cluster.run(30_000);
     expect(owedNow()).toBe(6);
@@ -224,13 +224,15 @@ describe('a pending outbox task', () => {
     await toldSales();
     const sold = await buy(2);
     await cluster.run(1_000);
-    const list = await cluster.finish(buyer.ledger.owed());
+    const list = await cluster.finish(buyer.ledger.listOutbox());
     expect(list).toMatchObject({ waiting: 2, givenUp: 0 });
     expect(list.orders.map(({ order, buyer: whom }) => [order.reference, whom])).toEqual(
       sold.map((reference) => [reference, 'alice']),
     );
-    await cluster.finish(buyer.ledger.told(sold[0]!, { revision: 1, failure: 'no such mailbox' }));
-    const givenUp = await cluster.finish(buyer.ledger.owed({ kinds: ['messages'], givenUp: true }));
+    await cluster.finish(
+      buyer.ledger.recordNotification(sold[0]!, { revision: 1, failure: 'no such mailbox' }),
+    );
+    const givenUp = await cluster.finish(buyer.ledger.listOutbox({ kinds: ['messages'], givenUp: true }));
     expect(givenUp).toMatchObject({ waiting: 1, givenUp: 1, orders: [{ order: { reference: sold[0] } }] });
   });
 });
@@ -267,7 +269,7 @@ describe('paid sales', () => {
     const { VERSIONS } = await import('../../src/proto/versions.js');
     ({ cluster, group } = await onSale({ versions: { ...VERSIONS, level: 11 } }));
     const asked = ask(cluster, (operations, caller) =>
-      operations.setSettings(caller, { settings: { sales: salesToWire('told') } }, 1e15),
+      operations.setSettings(caller, { settings: { sales: salesToWire('notify') } }, 1e15),
     );
     await expect(asked).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
   });

@@ -4,7 +4,7 @@
  * provider must pass the same scenarios.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Following, Order, OwedOrder, RailkvClient } from '../../src/client/index.js';
+import type { Order, OutboxTask, RailkvClient, Subscription } from '../../src/client/index.js';
 import type { Clock } from '../../src/env/env.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
@@ -34,7 +34,7 @@ let group: number;
 let store: RailkvClient;
 let bank: Rig;
 let clock: NodeClock;
-let following: Following;
+let following: Subscription;
 const passages = new Map<string, Passage>();
 
 async function open(name: string, rigOf: (clock: Clock) => Promise<Rig>): Promise<void> {
@@ -46,7 +46,7 @@ async function open(name: string, rigOf: (clock: Clock) => Promise<Rig>): Promis
   const real = name === 'sandbox' ? undefined : new RealCalls(cluster.time);
   const rig = await rigOf(real?.clockOf(clock) ?? clock);
   bank = real === undefined ? rig : real.of({ ...rig, provider: real.of(rig.provider) });
-  following = store.ledger.follow({ kinds: ['money'], atOnce: 32 }, (owed) =>
+  following = store.ledger.subscribe({ kinds: ['money'], concurrency: 32 }, (owed) =>
     passages.get(owed.order.reference)!.settle(owed),
   );
 }
@@ -89,7 +89,7 @@ class Passage {
     passages.set(order.reference, this);
   }
 
-  async settle(owed: OwedOrder): Promise<void> {
+  async settle(owed: OutboxTask): Promise<void> {
     if (this.isAlone) throw new Error('nobody is there');
     const settled = await this.service.pay((payments) => payments.settle(owed));
     if (settled === undefined) throw new Error('the service died');

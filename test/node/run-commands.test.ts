@@ -41,9 +41,9 @@ const railkv = (line: string, setup?: Setup) => runOn(cluster, line, { ...setup,
 const read = () => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));
 
 async function enableNotifications(): Promise<void> {
-  await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('told') }));
+  await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('notify') }));
   await cluster.until(
-    () => cluster.live().every((node) => node.running.core.view.sales === 'told'),
+    () => cluster.live().every((node) => node.running.core.view.sales === 'notify'),
     'the mode spreads',
   );
 }
@@ -101,7 +101,10 @@ describe('run cancel', () => {
     new Notifications({ railkv: client, contacts, channels: [channel], env }).start();
     await cluster.run(2_000);
     const payments = new Payments(client, shop.bank.provider, { own: 'sim', formerly: [] });
-    client.ledger.follow({ kinds: ['money'], atOnce: 4 }, async (owed) => void (await payments.settle(owed)));
+    client.ledger.subscribe(
+      { kinds: ['money'], concurrency: 4 },
+      async (owed) => void (await payments.settle(owed)),
+    );
 
     await cluster.finish(shop.railkv.tickets.cancelRun({ run: RUN, reason: 'Typhoon' }));
     cluster.leaderOf(group)!.kill();

@@ -179,14 +179,14 @@ describe('railkv report', () => {
   it('counts money by cash on the day on which it moves', async () => {
     shop.rules = readRules('{ refundFee: [{ before: 0m, percent: 10 }], freeRefund: off }', 'rules');
     const cash = async (...more: string[]) => await railkv('report', '--by', 'cash', ...more);
-    await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('told') }));
+    await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('notify') }));
     await cluster.run(2_000);
     const { reference } = await paid('family', 'ann', 'bob');
     await refund(reference, 'bob');
     expect((await cash('-o', 'csv')).stdout).toContain('jinghu,G1,2026-12-02,CNY,1106.00,0.00,1106.00\r\n');
     for (const clock of [shop.clock, ...cluster.nodes.map((node) => node.clock)]) clock.offsetMs = DAY_MS;
     const { ledger } = shop.railkv;
-    await cluster.finish(ledger.moneyBack(reference, { debt: 1, refund: 'r1' }, { buyer: ALICE.id }));
+    await cluster.finish(ledger.recordRefund(reference, { debt: 1, refund: 'r1' }, { buyer: ALICE.id }));
     const { stdout, stderr } = await cash();
     expect([stdout, stderr]).toEqual([
       expect.stringMatching(/received +CNY 0.00\s+refunded +CNY 497.70\s+net +CNY -497.70/),

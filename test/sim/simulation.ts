@@ -128,7 +128,7 @@ class Simulation implements World {
       ...(plan.startsOld && { versions: OLD_VERSIONS }),
       limits: plan.limits,
       storeLimits: plan.storeLimits,
-      sales: plan.services ? 'told' : 'open',
+      sales: plan.services ? 'notify' : 'open',
       log: silentLogger,
       emit: (event) => this.emit(event),
     });

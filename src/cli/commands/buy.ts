@@ -13,7 +13,7 @@ import {
   RailkvError,
 } from '../../client/index.js';
 import { hasReason } from '../../railway/sales/public-error.js';
-import { placeIfPriced, placeOrder } from '../../railway/sales/purchase.js';
+import { placeIfPriced } from '../../railway/sales/purchase.js';
 import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
@@ -185,7 +185,7 @@ async function placeAtPrice(
   if (book !== undefined)
     return await throughRooms(client, values, invocation, (passes) => settled(book(passes), order.buyer));
   const place = ([pass]: readonly string[]) =>
-    settled(placeOrder(client, { ...order, ...(pass && { pass }) }), order.buyer);
+    settled(client.orders.place({ ...order, ...(pass && { pass }) }), order.buyer);
   try {
     const inTurn = () => throughRooms(client, values, invocation, place);
     return await placeIfPriced(client, request.offer.run.line, invocation.call, inTurn);

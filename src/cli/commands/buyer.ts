@@ -96,7 +96,7 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
     },
     {
       place: 'request records',
-      text: "the buyer's name, and an erased value if two writes to it collided, until they expire; below cluster level 31, until a neighbouring key is written after that",
+      text: "the buyer's name, and an erased value if two writes to it collided, until they expire",
     },
     {
       place: 'key index',

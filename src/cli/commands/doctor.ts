@@ -14,7 +14,7 @@ import { formatBytes, plural } from '../../text/format.js';
 import { addExamples, type Cli } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
 import type { Invocation } from '../invocation.js';
-import { aliasOption, clusterOptions } from '../options.js';
+import { clusterOptions } from '../options.js';
 import { hanging } from '../output/table.js';
 import { writeBundle } from './support-bundle.js';
 import { findUpgradeSteps, type UpgradeStep } from './upgrade-checks.js';
@@ -48,7 +48,7 @@ export function addDoctor(parent: Command, cli: Cli): void {
     ['railkv doctor', 'railkv doctor -o json', 'railkv doctor --bundle support.json'],
     NOTES,
   );
-  clusterOptions(aliasOption(command, '--again', '--recheck')).action((values) =>
+  clusterOptions(command).action((values) =>
     cli.run(command, 'reads', async (invocation) => {
       if (values.bundle !== undefined) return writeBundle(values.bundle, values.config, invocation);
       const client = await invocation.client();

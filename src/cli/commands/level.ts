@@ -18,7 +18,7 @@ export function addLevel(parent: Command, cli: Cli): void {
   addExamples(
     hold,
     ['railkv level hold'],
-    'Run it before the last node is upgraded. It also works while all nodes run release 0.6. A hold never lowers the level, and it\nlasts until railkv level release. Safe to repeat.',
+    'Run it before the last node is upgraded. A hold never lowers the level, and it lasts until railkv level release. Safe to repeat.',
   );
   clusterOptions(hold).action(() => cli.run(hold, 'changes', holdLevel));
   addRelease(level, cli);

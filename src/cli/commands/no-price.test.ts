@@ -33,7 +33,7 @@ async function run(args: readonly string[], fares: Line['fares'], orders?: FakeA
       hold: sell,
       confirm: (_, options) => sell(options),
     },
-    cluster: { describe: async () => ({ sales: 'told' }) as Cluster },
+    cluster: { describe: async () => ({ sales: 'notify' }) as Cluster },
     ...(orders && { orders }),
   });
   return { ...ran, sold };

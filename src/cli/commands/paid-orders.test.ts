@@ -160,12 +160,12 @@ describe('with an order service', () => {
   it('a ticket without a fare is sold directly, unless the sales mode is paid', async () => {
     const place = () => Promise.reject(new RailkvError('NO_FARE', 'it has no price'));
     const sell = () => Promise.resolve(sampleOrder());
-    const ran = async (sales: 'told' | 'paid', args: readonly string[]) => {
+    const ran = async (sales: 'notify' | 'paid', args: readonly string[]) => {
       const cluster = { describe: () => Promise.resolve({ sales } as Cluster) };
       const apis = { ...payable({ place }), cluster, tickets: { search, buy: sell, hold: sell } };
       return (await runWith([...args, ...G1], apis)).code;
     };
-    expect([await ran('told', ['buy']), await ran('told', ['hold'])]).toEqual([EXIT.ok, EXIT.ok]);
+    expect([await ran('notify', ['buy']), await ran('notify', ['hold'])]).toEqual([EXIT.ok, EXIT.ok]);
     expect(await ran('paid', ['buy'])).toBe(EXIT.refused);
   });
 

@@ -57,17 +57,11 @@ function addSet(replication: Command, cli: Cli) {
   return command;
 }
 
-/** @throws CommandFailed VERSION_TOO_OLD if the leader of group 0 does not report the replication. */
 async function readReplication(client: RailkvClient, call: Invocation['call']) {
   const listed = await client.operations.nodes(call);
-  const replication = replicationOf(listed);
-  if (replication === undefined)
-    throw new CommandFailed('VERSION_TOO_OLD', 'the leader of group 0 runs a version before 0.5', {
-      next: 'upgrade every node; until then, railkv group list shows the actual numbers',
-    });
   // The placement driver brings a group to its numbers by repairs, which maintenance mode may allow.
   const { on, repairs } = listed.settings?.maintenance ?? {};
-  return { ...replication, isPaused: on === true && repairs !== true };
+  return { ...replicationOf(listed), isPaused: on === true && repairs !== true };
 }
 
 const same = (a: VoteCounts, b: VoteCounts): boolean => a.voters === b.voters && a.ackQuorum === b.ackQuorum;

@@ -26,10 +26,10 @@ describe('railkv sales', () => {
     expect(set).toEqual([]);
   });
 
-  it.each(['notify', 'told'])('accepts the mode %s, which JSON calls told', async (mode) => {
+  it('returns the mode notify under that name', async () => {
     const { set, ...cluster } = apis();
-    const ran = await runWith(['sales', mode, '-o', 'json'], cluster);
-    expect(JSON.parse(ran.stdout)).toMatchObject({ sales: 'told', changed: true });
+    const ran = await runWith(['sales', 'notify', '-o', 'json'], cluster);
+    expect(JSON.parse(ran.stdout)).toMatchObject({ sales: 'notify', changed: true });
     expect(set).toEqual([{ sales: 2 }]);
   });
 

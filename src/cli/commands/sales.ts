@@ -1,14 +1,7 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from '@commander-js/extra-typings';
 import { tryServices } from '../../health/outbox.js';
-import {
-  SALES_MODE_INPUTS,
-  SALES_MODES,
-  type SalesMode,
-  salesModeName,
-  salesModeOf,
-  salesToWire,
-} from '../../proto/placement-names.js';
+import { SALES_MODES, type SalesMode, salesToWire } from '../../proto/placement-names.js';
 import { agencyOf } from '../../rules/orders/sellers.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { trustOption } from '../../text/trust-command.js';
@@ -21,7 +14,7 @@ const LINES_SHOWN = 10;
 
 const MEANING: Readonly<Record<SalesMode, string>> = {
   open: 'lines without fares sell without a payment, and those buyers are not notified',
-  told: 'lines without fares sell without a payment, and every buyer is notified',
+  notify: 'lines without fares sell without a payment, and every buyer is notified',
   paid: 'buyers must order through the order service and pay on every line, and are notified',
 };
 
@@ -31,7 +24,7 @@ export function addSales(parent: Command, cli: Cli): void {
     .description(
       'Show or set the sales mode, the lines with fares, and the agencies that may sell without a payment.',
     )
-    .addArgument(new Argument('[mode]', 'the new sales mode').choices(SALES_MODE_INPUTS))
+    .addArgument(new Argument('[mode]', 'the new sales mode').choices(SALES_MODES))
     .option(
       '--forget-fares <line>',
       'record that a line no longer has fares, so that its seats are sold without a price',
@@ -51,25 +44,25 @@ export function addSales(parent: Command, cli: Cli): void {
       'railkv sales --trusted-agencies north south',
       'railkv sales --forget-fares huning',
     ],
-    `${SALES_MODES.map((mode) => `${salesModeName(mode).padEnd(6)}  ${MEANING[mode]}`).join('\n')}
+    `${SALES_MODES.map((mode) => `${mode.padEnd(6)}  ${MEANING[mode]}`).join('\n')}
 
 In every mode, a line with fares sells only at its price, and a buyer who pays is notified. The exception is a sale with --no-price,
 which needs the role seller, service or operator, or a trusted agency. An order service records the lines that its fares cover. Before
 you use --forget-fares, remove the line's fares from the files, because the service would record them again.
 
-"told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
-railkv services --help). Existing orders are not changed. No agency is trusted until you list it.`,
+The modes notify and paid need running services (see railkv services --help). Existing orders are not changed.
+No agency is trusted until you list it.`,
   );
   clusterOptions(command).action((mode, { forgetFares, trustedAgencies: trusted }) =>
     cli.run(command, (mode ?? forgetFares ?? trusted) === undefined ? 'reads' : 'changes', (invocation) =>
-      run(invocation, mode && salesModeOf(mode), forgetFares, trusted === false ? [] : trusted),
+      run(invocation, mode, forgetFares, trusted === false ? [] : trusted),
     ),
   );
 }
 
 /** `--trusted-agencies` takes every following word, so a mode after it would leave the mode unchanged. */
 function refuseModeAsAgency(names: readonly string[]): void {
-  const mode = SALES_MODE_INPUTS.find((input) => names.includes(input));
+  const mode = SALES_MODES.find((input) => names.includes(input));
   if (mode !== undefined)
     throw new UsageError(
       `--trusted-agencies lists "${mode}", which is a sales mode`,
@@ -124,7 +117,7 @@ async function run(
       ? `${trusted ? `${invocation.colours.green('done')} ` : ''}agencies that may sell without a payment: ${agencies?.join(', ') || 'none'}\n`
       : '';
   return {
-    human: `${forgotten}${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${trust}${where}${priced}`,
+    human: `${forgotten}${done}the sales mode is ${invocation.colours.bold(sales)}: ${MEANING[sales]}\n${trust}${where}${priced}`,
     aside: (trusted ?? []).map(nameWarning).join(''),
     ...(sales === 'paid' &&
       services.length === 0 && {

@@ -20,7 +20,6 @@ import { askStatus, type ClusterStatus } from '../../health/status.js';
 import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
 import { ownWithdrawals } from '../../ops/launch/own-withdrawals.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { salesModeName } from '../../proto/placement-names.js';
 import { formatElapsed, plural } from '../../text/format.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -158,11 +157,10 @@ const migratingGroups = (groups: readonly GroupView[]): number[] =>
 /** Describes the sales mode and the service processes, unless the mode is `open` and there is no such process. */
 function salesOf({ cluster: { sales }, services }: SalesView): string {
   if (sales === 'open' && services.length === 0) return '';
-  const processes = services.map(({ address, status }) => {
-    const isOld = status !== undefined && status.faults === undefined;
-    return `services at ${address}: ${status?.services.join(', ') ?? 'unreachable'}${isOld ? ' (an older version, which does not report its faults)' : ''}\n`;
-  });
-  return `sales mode ${salesModeName(sales)}\n${processes.join('')}`;
+  const processes = services.map(
+    ({ address, status }) => `services at ${address}: ${status?.services.join(', ') ?? 'unreachable'}\n`,
+  );
+  return `sales mode ${sales}\n${processes.join('')}`;
 }
 
 /**

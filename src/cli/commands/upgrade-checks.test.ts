@@ -79,8 +79,9 @@ describe('railkv doctor before an upgrade', () => {
     [
       'paying-buyers-notified',
       { apis: selling('recorded') },
-      { apis: selling('recorded'), cluster: { sales: 'told' } },
+      { apis: selling('recorded'), cluster: { sales: 'notify' } },
     ],
+    ['notify-mode', { cluster: { sales: 'notify' } }, {}],
     ['doubtful-fares', { apis: selling('recorded') }, { apis: selling() }],
     ['report-archive', deployed('archive'), deployed('snapshot')],
     ['stray-fares', { service: unmatched }, {}],

@@ -184,6 +184,8 @@ const CHECKS: Record<BreakId, Check> = {
       : undefined;
   },
   'retry-option': takesPayments,
+  aliases: () => 'a program or a script of your own may use an old name',
+  'notify-mode': ({ view }) => (view.cluster.sales === 'notify' ? 'its sales mode is notify' : undefined),
   'running-train': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose trains may run at midnight' : undefined,
   'dated-cancellations': ({ lines }) =>

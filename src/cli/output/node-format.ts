@@ -29,7 +29,7 @@ export function formatCertificateDays(status: NodeStatus | undefined, colours: C
   const daysLeft = status && certificateDaysLeft(status);
   if (status === undefined || daysLeft === undefined) return undefined;
   if (daysLeft < 0) return colours.red('expired');
-  const due = firstDue(status.certificateUntilMs, status.credentials, status.wallClockMs, CERTIFICATE_DAYS);
+  const due = firstDue(status.credentials, status.wallClockMs, CERTIFICATE_DAYS);
   return due ? colours.yellow(plural(daysLeft, 'day')) : plural(daysLeft, 'day');
 }
 

@@ -53,7 +53,7 @@ export interface GroupChangeProgress {
   readonly now: VoteCounts;
   /** The number of voters and ack quorum after the change. */
   readonly after: VoteCounts;
-  /** How the change is recorded. Absent for a split, and while some node runs a version before 0.5. */
+  /** How the change is recorded. Absent for a split. */
   readonly request?: {
     /** The number of voters and the ack quorum that the cluster maintains from now on. */
     readonly wanted: VoteCounts;

@@ -6,7 +6,6 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { REQUEST_KINDS } from '../../proto/placement-names.js';
 import { ADMIN } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import type { ClientContext } from '../context.js';
 import { makeRandomId } from '../delivery/request-id.js';
 import type { Deadline } from '../retry/deadline.js';
@@ -41,15 +40,11 @@ export async function changeGroup(
   const { group, deadline, dryRun = false } = request;
   context.routes.learnLeader(request.route ?? (await placement.routeOf(group, deadline)));
   const wantedVoters = 'voters' in request.change ? request.change.voters : undefined;
-  if (wantedVoters !== undefined) {
-    if (!Number.isInteger(wantedVoters) || wantedVoters < 1 || wantedVoters > 2 ** 31)
-      throw new RailkvError(
-        'INVALID_REQUEST',
-        `voters is ${wantedVoters}: give a whole number of at least 1`,
-      );
-    // An older leader would ignore the number.
-    await placement.requireLevel(LEVEL_OF.intents, 'this states the wanted number of voters', deadline);
-  }
+  if (
+    wantedVoters !== undefined &&
+    (!Number.isInteger(wantedVoters) || wantedVoters < 1 || wantedVoters > 2 ** 31)
+  )
+    throw new RailkvError('INVALID_REQUEST', `voters is ${wantedVoters}: give a whole number of at least 1`);
   const askingId = makeRandomId(context.env.random);
   const message = {
     ...changeToWire(request.change),

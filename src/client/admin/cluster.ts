@@ -64,9 +64,7 @@ export class ClusterCalls implements ClusterApi {
     const request = { lines: [...(lines ?? [])], keys: [...(keys ?? [])], groups: [...(groups ?? [])], all };
     const named = request.lines.length + request.keys.length + request.groups.length;
     if (!all && named === 0) return []; // An empty list selects nothing.
-    const routes = await this.placement.routes(request, () => this.context.readDeadline(options));
-    if (all || groups === undefined || lines !== undefined || keys !== undefined) return routes;
-    return routes.filter(({ group }) => groups.includes(group)); // Older nodes ignore the filter in the request.
+    return await this.placement.routes(request, () => this.context.readDeadline(options));
   }
 
   async nodeStatus(node: string, options: Parameters<ClusterApi['nodeStatus']>[1] = {}): Promise<NodeStatus> {

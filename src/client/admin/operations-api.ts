@@ -4,8 +4,7 @@ import type { CallOptions } from '../call-options.js';
 
 /** A node's descriptor, with its liveness, disk space and replica counts as the placement driver sees them. */
 export type NodeInfo = pb.NodePicture.$Properties;
-/** @deprecated Use `NodeInfo`. */
-export type NodePicture = NodeInfo;
+
 /** A multi-step placement operation, such as moving a replica or draining a node. The term "operator" comes from TiKV's PD. */
 export type PlacementOperator = pb.Operator.$Properties;
 
@@ -146,7 +145,7 @@ export interface OperationsApi {
    * afterwards. `cluster.describe` lists the preferences.
    * @param preference.zone A value of the nodes' label `zone`, or null to clear the preference.
    * @param preference.line The id of a line, whose preference then overrides the cluster's.
-   * @throws RailkvError INVALID_REQUEST if no node is in the zone or the line is in a shared group; LINE_NOT_FOUND; VERSION_TOO_OLD.
+   * @throws RailkvError INVALID_REQUEST if no node is in the zone or the line is in a shared group, or LINE_NOT_FOUND.
    */
   setLeaderZone(
     preference: { readonly zone: string | null; readonly line?: string },
@@ -155,7 +154,6 @@ export interface OperationsApi {
 
   /**
    * Records whether the cluster has a continuous backup. If so, nodes keep their logs for it, and the status reports its lag.
-   * @throws RailkvError VERSION_TOO_OLD before cluster level 25.
    */
   expectBackup(expected: boolean, options?: CallOptions): Promise<void>;
 
@@ -173,7 +171,7 @@ export interface OperationsApi {
 
   /**
    * Replaces the list of the agencies that may sell without a payment in the sales mode `paid`. The list may be empty.
-   * @throws RailkvError INVALID_REQUEST, or VERSION_TOO_OLD below cluster level 31.
+   * @throws RailkvError INVALID_REQUEST.
    */
   trustAgencies(names: readonly string[], options?: CallOptions): Promise<void>;
 
@@ -190,7 +188,7 @@ export interface OperationsApi {
    * @param replication.ackQuorum Defaults to a majority of the replicas.
    * @param replication.all Also applies the numbers to every existing group.
    * @param options.dryRun Only validates the numbers, and counts the groups that would change.
-   * @throws RailkvError NOT_ENOUGH_NODES, ACK_QUORUM_INVALID, INVALID_REQUEST or VERSION_TOO_OLD.
+   * @throws RailkvError NOT_ENOUGH_NODES, ACK_QUORUM_INVALID or INVALID_REQUEST.
    */
   setReplication(
     replication: { readonly replicas?: number; readonly ackQuorum?: number; readonly all?: boolean },

@@ -2,7 +2,6 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, PLACEMENT } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
@@ -99,11 +98,6 @@ export class Operations implements OperationsApi {
         'the line is empty: name a line, or omit it to mean the cluster',
       );
     const deadline = this.context.readDeadline(options);
-    await this.placement.requireLevel(
-      LEVEL_OF.leaderZones,
-      'this sets a preferred zone for leaders',
-      deadline,
-    );
     await this.placement.write(PLACEMENT.setLeaderZone, { zone: zone ?? '', line: line ?? '' }, deadline);
   }
 
@@ -124,23 +118,11 @@ export class Operations implements OperationsApi {
   }
 
   async trustAgencies(names: readonly string[], options: CallOptions = {}): Promise<void> {
-    const { trustedAgencies } = await this.setSettings({ trustedAgencies: { names: [...names] } }, options);
-    // An older leader ignores the field.
-    if (!trustedAgencies)
-      throw new RailkvError(
-        'VERSION_TOO_OLD',
-        'the cluster cannot list trusted agencies yet: upgrade its nodes first',
-      );
+    await this.setSettings({ trustedAgencies: { names: [...names] } }, options);
   }
 
   async expectBackup(expected: boolean, options: CallOptions = {}): Promise<void> {
-    const { backup } = await this.setSettings({ backup: { expected } }, options);
-    // An older leader ignores the field.
-    if (expected && backup?.expected !== true)
-      throw new RailkvError(
-        'VERSION_TOO_OLD',
-        'the cluster does not support a continuous backup yet: upgrade its nodes first',
-      );
+    await this.setSettings({ backup: { expected } }, options);
   }
 
   async setReplication(
@@ -159,7 +141,6 @@ export class Operations implements OperationsApi {
           `${name} is ${value}: give a whole number of replicas, such as 3`,
         );
     const deadline = this.context.readDeadline(options);
-    await this.placement.requireLevel(LEVEL_OF.intents, 'this changes the default replication', deadline);
     const request = { replicas, ackQuorum, all, dryRun: options.dryRun ?? false };
     return this.placement.ask(PLACEMENT.setReplication, request, deadline);
   }

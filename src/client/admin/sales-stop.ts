@@ -1,5 +1,4 @@
 /** Ends the stop of sales that a restore has set in group 0. */
-import { RailkvError } from '../../proto/errors.js';
 import type { RailkvClient } from '../index.js';
 
 /** Every reachable node learns of a change in group 0 within a few heartbeats. */
@@ -16,13 +15,7 @@ export async function liftSalesStop(
   pause: (ms: number) => Promise<void>,
 ): Promise<boolean> {
   const { salesStopped = false } = await railkv.cluster.describe();
-  try {
-    await railkv.operations.liftSalesStop(reason);
-  } catch (error) {
-    // A cluster whose level lacks the command can have a stop only from the restore of an old snapshot, and must raise its level first.
-    if (error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD' && !salesStopped) return false;
-    throw error;
-  }
+  await railkv.operations.liftSalesStop(reason);
   await pause(PROPAGATION_MS);
   return salesStopped;
 }

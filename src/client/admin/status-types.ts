@@ -141,7 +141,7 @@ export interface PeerStatus {
   readonly revertedNode?: string;
   /** Set if the peer's latest process was refused, because its data directory is an old copy. */
   readonly oldCopy?: true;
-  /** What the peer stated in its last heartbeat. Absent if it is not heard, or runs a release before 0.7. */
+  /** What the peer stated in its last heartbeat. Absent if it is not heard. */
   readonly condition?: StatedCondition;
 }
 
@@ -155,7 +155,7 @@ export interface NodeStatus {
   readonly incarnation: number;
   /** The version of railkv that the node runs. */
   readonly version: string;
-  /** The highest cluster level (the cluster-wide feature version) that the node supports. Versions that predate cluster levels report 1. */
+  /** The highest cluster level (the cluster-wide feature version) that the node supports. */
   readonly level: number;
   /** The cluster level as this node knows it. The level decides which features are enabled. */
   readonly clusterLevel: number;
@@ -181,7 +181,7 @@ export interface NodeStatus {
   readonly cpuSeconds: number;
   /** True if the node is running out of disk space. */
   readonly lowOnDisk: boolean;
-  /** What the node states about its own ability to work. Absent before release 0.7. */
+  /** What the node states about its own ability to work. */
   readonly condition?: StatedCondition;
   /** The free disk space, in bytes. */
   readonly diskFreeBytes: number;
@@ -201,7 +201,7 @@ export interface NodeStatus {
    * machine that signed the certificate. It is 0 if the node has no certificate.
    */
   readonly certificateUntilMs: number;
-  /** Its certificates, and the credential files that it could not use in full. Absent without TLS, or if it has an older version. */
+  /** Its certificates, and the credential files that it could not use in full. Absent without TLS. */
   readonly credentials?: CredentialReport;
   /** The epoch of the latest recovery from lost quorum in which the node took part, or 0 if there was none. */
   readonly recoveryEpoch: number;
@@ -213,7 +213,7 @@ export interface NodeStatus {
   readonly losses?: readonly GroupLoss[];
   /** The nodes of this cluster that have just tried to connect, but that this node does not know. Absent if there are none. */
   readonly unknownPeers?: readonly string[];
-  /** The node's own addresses and labels. Absent if a node before release 0.9 does not know them yet. */
+  /** The node's own addresses and labels. */
   readonly node?: ClusterNode;
   /** Outbox statistics for the groups that the node leads. */
   readonly owed: OutboxStats;
@@ -228,7 +228,7 @@ export interface NodeStatus {
     /** Each service process, with its address for buyers and its systemd unit. */
     readonly services: readonly Readonly<Record<'address' | 'machine' | 'unit', string>>[];
   };
-  /** The state of the row cache. Absent if the node runs an older version. */
+  /** The state of the row cache. */
   readonly cache?: CacheStatus;
   /** Absent unless the cluster expects a continuous backup. */
   readonly backup?: BackupStatus;
@@ -251,7 +251,7 @@ export interface NodeStatus {
   readonly unpaidAgencies?: readonly string[];
   /** The gateways that have reported to the node within the last 10 seconds. Absent if there is none. */
   readonly gateways?: readonly ReportedGateway[];
-  /** The list of withdrawn holders that the process uses. Absent without TLS, and before release 0.8. */
+  /** The list of withdrawn holders that the process uses. Absent without TLS. */
   readonly withdrawn?: WithdrawalSummary;
   /** Absent unless the node has refused requests as busy within the last 10 seconds. */
   readonly overload?: {
@@ -308,9 +308,6 @@ export interface OutboxStats {
   /** The number of consumer streams that services have open to the node. */
   readonly followers: number;
 }
-
-/** @deprecated Use `OutboxStats`. */
-export type OwedFigures = OutboxStats;
 
 /** One of the busiest callers, lines or runs on a node. */
 export interface HotName {
@@ -400,15 +397,15 @@ export interface ScrubProgress {
 export interface ServiceStatus {
   /** The services that the process runs: any of `orders`, `payments` and `notifications`. */
   readonly services: readonly string[];
-  /** The faults that exist at this moment. Undefined if the process has an older version, which does not report faults. */
-  readonly faults: readonly ServiceFault[] | undefined;
-  /** When the process's certificate expires, in milliseconds since the epoch. Absent if it has none, or has an older version. */
+  /** The faults that exist at this moment. */
+  readonly faults: readonly ServiceFault[];
+  /** When the process's certificate expires, in milliseconds since the epoch. Absent if it has none. */
   readonly certificateUntilMs?: number;
-  /** Its certificates, and the credential files that it could not use in full. Absent without TLS, or if it has an older version. */
+  /** Its certificates, and the credential files that it could not use in full. Absent without TLS. */
   readonly credentials?: CredentialReport;
-  /** The list of withdrawn holders that the process uses. Absent without TLS, and before release 0.8. */
+  /** The list of withdrawn holders that the process uses. Absent without TLS. */
   readonly withdrawn?: WithdrawalSummary;
-  /** Equal for processes that have the same fares and reduced fares. Absent if the process takes no orders, or has an older version. */
+  /** Equal for processes that have the same fares and reduced fares. Absent if the process takes no orders. */
   readonly faresHash?: string;
   /** The kinds of passenger who travel free without a paying passenger. It is present together with `faresHash`. */
   readonly freeAlone?: readonly string[];

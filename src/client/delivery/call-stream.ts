@@ -37,7 +37,7 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply> {
   }
 
   /**
-   * @throws The same errors as `ClientTransport.unary`. NOT_IMPLEMENTED can also mean that the server lacks the stream, in which
+   * @throws The same errors as `ClientTransport.unary`. NOT_IMPLEMENTED can also mean that the transport lacks the stream, in which
    *   case the call had no effect.
    */
   async call<Q, DQ extends Q, R, DR extends R>(

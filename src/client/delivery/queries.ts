@@ -1,4 +1,4 @@
-/** Sends unary queries over the shared stream to a node if the node supports one, and as individual calls otherwise. */
+/** Sends unary queries over the shared stream to a node once that is worth opening, and as individual calls otherwise. */
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { type Method, PERSONAL_QUERIES, QUERIES, TICKETS } from '../../proto/services.js';
@@ -12,7 +12,7 @@ export const UNARY_CALLS_MAX = 64;
 export class Queries {
   /** The streams to the nodes that have advertised QueryStream, by address. */
   readonly #streams = new Map<string, CallStream>();
-  /** The nodes that have turned out to lack QueryStream. */
+  /** The addresses to which the transport cannot open the stream, such as that of a typed call inside a node. */
   readonly #lacking = new Set<string>();
   #unaryCalls = 0;
 
@@ -46,7 +46,7 @@ export class Queries {
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason === 'NOT_IMPLEMENTED') {
-        this.#streams.delete(address); // The node runs an older version.
+        this.#streams.delete(address);
         this.#lacking.add(address);
       } else if (!hasStaleCredentials(error)) throw error; // A unary call presents a fresh token.
     }

@@ -3,7 +3,6 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, SPACE_LINES } from '../../proto/keys.js';
 import { CHANGES } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { checkList, checkString, invalidArgument, OptionChecker } from '../arguments.js';
 import type { CallOptions } from '../call-options.js';
@@ -63,9 +62,7 @@ export class Feeds {
     options: FeedOptions,
     changesOf: (page: pb.ChangesResponse) => readonly Change[],
   ): AsyncGenerator<ChangeBatch<Change>, void, undefined> {
-    const { context, placement } = this;
-    const deadline = context.readDeadline(options);
-    await placement.requireLevel(LEVEL_OF.revisions, 'the change feed needs revisions', deadline);
+    const { context } = this;
     const source = {
       scope: { kind, cluster: context.metadata.cluster ?? '', ranges },
       page: (request: PageRequest, call: CallOptions) => this.#page(kind, request, call),
@@ -106,7 +103,7 @@ export class Feeds {
           skipExisting: request.skipExisting,
           waitMs,
         };
-        context.polls.hasStream(address); // Every node that has the feed also has the stream.
+        context.polls.hasStream(address);
         const page = await context.polls.ask(address, CHANGES[kind], message, {
           ...attempt,
           timeoutMs: attempt.timeoutMs + waitMs,

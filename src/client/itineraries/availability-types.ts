@@ -20,7 +20,7 @@ export interface AvailabilityCursor {
 export interface AvailabilityQuery {
   /** The node whose replicas are read. */
   readonly nodeId: string;
-  /** At most 512 dates of origin, or 128 for a node of 0.5. */
+  /** At most 512 dates of origin. */
   readonly dates: readonly string[];
   /** One cursor for each of at most 1,024 groups. */
   readonly cursors: readonly AvailabilityCursor[];
@@ -70,9 +70,9 @@ export interface RunAvailability {
   readonly open: boolean;
   /** The reason of the cancellation, if the run is cancelled. */
   readonly cancelled: string | undefined;
-  /** For a cancelled run, the indexes of the stops that had no boarding or no alighting before. A node of 0.5 does not report them. */
+  /** For a cancelled run, the indexes of the stops that had no boarding or no alighting before. */
   readonly closedBefore?: Readonly<Record<'boarding' | 'alighting', readonly number[]>> | undefined;
-  /** The reason of the latest amendment, if there is one. A node of 0.5 does not report it. */
+  /** The reason of the latest amendment, if there is one. */
   readonly amended?: string | undefined;
   /** The sale times: no opening, one for the run or one for each stop, and the seconds by which the closing precedes a departure. */
   readonly sale: { readonly opensMs: readonly number[]; readonly closesBeforeS: number } | undefined;
@@ -110,10 +110,10 @@ export interface FareTables {
   readonly version: number;
   /** The table of each run, in the order of the request. It is empty if the run does not exist in the requested plan version. */
   readonly tables: readonly (readonly TripFares[])[];
-  /** Identifies the fares, across processes and restarts. Services older than 0.6 have none. */
-  readonly contentHash?: string;
-  /** The hash of each table, if each run has a `schedule`. It is empty for a run without a table. Services older than 0.6 have none. */
-  readonly hashes?: readonly string[];
+  /** Identifies the fares, across processes and restarts. */
+  readonly contentHash: string;
+  /** The hash of each table, if each run has a `schedule`. It is empty for a run without a table. */
+  readonly hashes: readonly string[];
   /** The rules for changing trains, if the request had no runs. Times are in milliseconds, and 0 forbids the change. */
   readonly transfers?: {
     readonly withinStationMs: number;

@@ -53,7 +53,8 @@ export function fareTablesFrom(response: pb.FareTablesResponse): FareTables {
     issuer,
     version,
     tables,
-    ...(contentHash && { contentHash, hashes: response.tables.map(({ hash }) => hash) }),
+    contentHash,
+    hashes: response.tables.map(({ hash }) => hash),
     ...(transfers && {
       transfers: {
         withinStationMs: transfers.withinStationMs,

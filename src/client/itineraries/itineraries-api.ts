@@ -27,14 +27,14 @@ export interface ItinerariesApi {
 
   /**
    * Returns the free seats and the state of the runs that have changed, for many groups of one node. It is not retried.
-   * @throws RailkvError UNREACHABLE, or NOT_IMPLEMENTED if the node is older than 0.5.
+   * @throws RailkvError UNREACHABLE.
    */
   availability(query: AvailabilityQuery, options?: CallOptions): Promise<Availability>;
 
   /**
    * Returns the fares of all journeys of at most 32 runs. Pass no runs to read the present version. It needs the order service.
-   * If each run has a `schedule`, services from 0.6 accept 512 runs, and may return only the tables of the first ones.
-   * @throws RailkvError SERVICES_AWAY, or NOT_IMPLEMENTED if the service is older than 0.5.
+   * If each run has a `schedule`, it accepts 512 runs, and may return only the tables of the first ones.
+   * @throws RailkvError SERVICES_AWAY.
    */
   fareTables(runs: readonly FareTableQuery[], options?: CallOptions): Promise<FareTables>;
 }
@@ -111,7 +111,7 @@ export interface TimetablePage {
 
 /** The stops of a train, and the dates on which it serves them. */
 export interface TrainSchedule {
-  /** A hash of the stops and the time zone. Absent if the node is older than 0.5. */
+  /** A hash of the stops and the time zone. */
   readonly id?: string;
   /** The id of the line, such as `jinghu`. */
   readonly line: string;

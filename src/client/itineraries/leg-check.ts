@@ -28,7 +28,6 @@ export interface Plan {
   readonly itineraries: { readonly legs: PlannedLeg[] }[];
   /** The first departure of the next page, or 0. */
   readonly nextMs: number;
-  /** 0 if the service is too old to report it. */
   readonly longestJourneyMs: number;
   /** True if the planner itself has avoided rides without a fare. */
   readonly avoidsUnpriced?: boolean;
@@ -201,9 +200,6 @@ export class LegCheck<Leg extends FaredOffer> {
     legs: readonly (Leg | undefined)[],
   ): CheckedItinerary<Leg> | undefined {
     if (!legs.every((leg) => leg !== undefined)) return undefined;
-    // A service older than 0.6 may avoid a full stretch by leaving a run and boarding it again, but the legs of a booking need different runs.
-    if (this.#full.size > 0 && new Set(legs.map(({ run }) => nameOf(run))).size < legs.length)
-      return undefined;
     const transfers: ItineraryTransfer[] = [];
     for (let at = 0; at + 1 < legs.length; at += 1) {
       const next = legs[at + 1]!;

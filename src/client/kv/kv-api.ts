@@ -25,10 +25,7 @@ import type {
   KvWritten,
 } from './kv-types.js';
 
-/**
- * A replicated, ordered key-value store. A key has at most 256 bytes of UTF-8, and a value at most 64 KiB. A TTL, `add`, `txn`, `watch`
- * and `lock` fail with VERSION_TOO_OLD until every node supports them (cluster level 19).
- */
+/** A replicated, ordered key-value store. A key has at most 256 bytes of UTF-8, and a value at most 64 KiB. */
 export interface KvApi {
   /**
    * Reads a key. Returns undefined if the key does not exist. By default the result includes every acknowledged write. If no quorum
@@ -63,13 +60,11 @@ export interface KvApi {
 
   /**
    * Atomically writes `value` if the key's current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
-   * @throws RailkvError VERSION_TOO_OLD if `ttlMs` or `keepTtl` is given before every node supports them (cluster level 23).
    */
   compareAndSet(key: string, request: CompareAndSetRequest, options?: CommandOptions): Promise<KvSwapped>;
 
   /**
    * Atomically deletes the key if its current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
-   * @throws RailkvError VERSION_TOO_OLD until every node supports this call (cluster level 16).
    */
   compareAndDelete(key: string, expected: KvInput, options?: CommandOptions): Promise<KvSwapped>;
 

@@ -12,7 +12,7 @@ export interface KvEntry {
   readonly value: Uint8Array;
   /** The value decoded as UTF-8. Invalid bytes become U+FFFD. */
   readonly text: string;
-  /** The revision of the key's last change. A key's revisions only rise. It is 0 below cluster level 19. */
+  /** The revision of the key's last change. A key's revisions only rise. It is 0 if the key was last changed by a release without revisions. */
   readonly revision: number;
   /** When the key expires, in milliseconds since the epoch. Absent if the key has no TTL. */
   readonly expiresMs?: number;
@@ -56,7 +56,7 @@ export interface KvPutOptions extends CommandOptions {
 export interface KvWritten extends Replayable {
   /** The log position of the write. */
   readonly position: Position;
-  /** The revision of the keys that the call changed. It is 0 if the call changed none, and below cluster level 19. */
+  /** The revision of the keys that the call changed. It is 0 if the call changed none. */
   readonly revision: number;
 }
 

@@ -5,7 +5,6 @@ import type { pb } from '../../proto/index.js';
 import { decodeKey, plainKey, SPACE_PLAIN } from '../../proto/keys.js';
 import { txnKeys, txnProblem } from '../../proto/kv-txn.js';
 import { KV } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import {
   checkInteger,
   checkList,
@@ -27,7 +26,6 @@ import type { ChangeBatch } from '../feed/feed-types.js';
 import { FEED_OPTIONS, type Feeds } from '../feed/feeds.js';
 import type { Deadline } from '../retry/deadline.js';
 import { copyOf } from '../routing/cluster-results.js';
-import type { Placement } from '../routing/placement.js';
 import { deletePrefix } from './delete-prefix.js';
 import { boundsOf, checkWatchable, isBefore, keyAfter, watchedRange } from './key-ranges.js';
 import type { KvApi } from './kv-api.js';
@@ -88,7 +86,6 @@ export class Kv implements KvApi {
 
   constructor(
     private readonly context: ClientContext,
-    private readonly placement: Placement,
     private readonly commands: Commands,
     private readonly reads: Reads,
     private readonly feeds: Feeds,
@@ -131,7 +128,7 @@ export class Kv implements KvApi {
         succeeded: _,
         results: __,
         ...written
-      } = await this.#single({ op: 'put', key, value, ttlMs }, 'the key has a TTL', options);
+      } = await this.#single({ op: 'put', key, value, ttlMs }, options);
       return written;
     }
     const kvPut = { key: checkString(key, 'key'), value: bytesOf(value) };
@@ -196,22 +193,12 @@ export class Kv implements KvApi {
     };
     if (ttlMs !== undefined && keepTtl === true)
       throw invalidArgument('keepTtl', 'keepTtl cannot be combined with ttlMs: pass only one of them');
-    if (ttlMs !== undefined || keepTtl === true) {
-      const deadline = this.context.readDeadline(options);
-      await this.placement.requireLevel(
-        LEVEL_OF.swapExpiry,
-        'the compare-and-set keeps or sets a TTL',
-        deadline,
-      );
-    }
     return await this.#swap(key, change, options);
   }
 
   async compareAndDelete(key: string, expected: KvInput, options: CommandOptions = {}): Promise<KvSwapped> {
     this.#check('compareAndDelete', options);
     const change = { expected: bytesOf(expected, 'expected'), remove: true };
-    const deadline = this.context.readDeadline(options);
-    await this.placement.requireLevel(LEVEL_OF.lifeCycle, 'the command is a conditional delete', deadline);
     return await this.#swap(key, change, options);
   }
 
@@ -246,11 +233,7 @@ export class Kv implements KvApi {
       ...(ceiling !== undefined && { ceiling }),
       ...(ttlMs !== undefined && { ttlMs }),
     };
-    const {
-      succeeded: _,
-      results,
-      ...written
-    } = await this.#single(add, 'the command is an addition', request);
+    const { succeeded: _, results, ...written } = await this.#single(add, request);
     return { ...written, value: Number(results[0]?.text) };
   }
 
@@ -275,28 +258,19 @@ export class Kv implements KvApi {
 
   async txn(transaction: KvTransaction, options: CommandOptions = {}): Promise<KvTxnResult> {
     this.#check('txn', options);
-    return await this.#transact(encodeTransaction(transaction), 'the command is a transaction', options);
+    return await this.#transact(encodeTransaction(transaction), options);
   }
 
   /** Runs one operation as a transaction, because no other command can carry a TTL or an addition. */
-  #single(operation: KvOperation, what: string, options: CommandOptions): Promise<KvTxnResult> {
-    return this.#transact({ success: [encodeOperation(operation)] }, what, options);
+  #single(operation: KvOperation, options: CommandOptions): Promise<KvTxnResult> {
+    return this.#transact({ success: [encodeOperation(operation)] }, options);
   }
 
-  /** @param what Describes the command for the error VERSION_TOO_OLD. */
-  async #transact(kvTxn: pb.KvTxn.$Properties, what: string, options: CommandOptions): Promise<KvTxnResult> {
+  async #transact(kvTxn: pb.KvTxn.$Properties, options: CommandOptions): Promise<KvTxnResult> {
     const problem = txnProblem(kvTxn);
     if (problem !== undefined) throw invalidArgument(problem.field, `${problem.field} ${problem.message}`);
     const [key = ''] = txnKeys(kvTxn);
-    const deadline = this.context.commandDeadline(options);
-    await this.placement.requireLevel(LEVEL_OF.revisions, what, deadline);
-    return await this.commands.execute(
-      keySubject(key),
-      { kvTxn },
-      options,
-      { result: txnResultFrom },
-      deadline,
-    );
+    return await this.commands.execute(keySubject(key), { kvTxn }, options, { result: txnResultFrom });
   }
 
   async *watch(options: KvWatchOptions = {}): AsyncGenerator<ChangeBatch<KvChange>, void, undefined> {
@@ -314,13 +288,8 @@ export class Kv implements KvApi {
   async lock(key: string, options: KvLockOptions = {}): Promise<KvLock> {
     this.#check('lock', options);
     checkWatchable(checkString(key, 'key'), 'key');
-    await this.placement.requireLevel(
-      LEVEL_OF.revisions,
-      'a lock has a TTL',
-      this.context.readDeadline(options),
-    );
-    const { context, placement, commands, reads, feeds } = this;
-    return await acquireLock({ context, placement, commands, reads, feeds }, key, options);
+    const { context, commands, reads, feeds } = this;
+    return await acquireLock({ context, commands, reads, feeds }, key, options);
   }
 
   async settle(key: string, requestId: string, options: SettleOptions = {}): Promise<KvSettlement> {

@@ -7,7 +7,6 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { txnProblem } from '../../proto/kv-txn.js';
 import { CHANGES } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { invalidArgument } from '../arguments.js';
 import type { CallOptions } from '../call-options.js';
 import type { Attempt } from '../client-transport.js';
@@ -17,7 +16,6 @@ import type { GroupRead, Reads } from '../delivery/reads.js';
 import { makeRandomId } from '../delivery/request-id.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
 import type { Feeds } from '../feed/feeds.js';
-import type { Placement } from '../routing/placement.js';
 import { watchedRange } from './key-ranges.js';
 
 /** How long one request waits for a handover. It also bounds how long a node that has vanished can hide one. */
@@ -25,7 +23,6 @@ const WAIT_MS_MAX = 10_000;
 
 export interface LockParts {
   readonly context: ClientContext;
-  readonly placement: Placement;
   readonly commands: Commands;
   readonly reads: Reads;
   readonly feeds: Feeds;
@@ -48,32 +45,17 @@ export class LockKey {
   }
 
   /**
-   * Tries to acquire the lock. Below the level of lock queues, it creates the key if that is absent.
+   * Tries to acquire the lock.
    * @param wait Whether to join the queue, or to renew the place in it.
    */
   async acquire(wait: boolean, call: CallOptions): Promise<pb.KvOperationResult.$Properties> {
-    const { key, value, ttlMs } = this;
-    const { context, placement } = this.parts;
-    const { hasSentTicket } = this;
-    try {
-      await placement.requireLevel(LEVEL_OF.lockQueues, 'a lock has a queue', context.readDeadline(call));
-      this.hasSentTicket = true;
-      const acquire = { ticket: this.#ticket, value, ttlMs, wait };
-      const { results } = await this.#send({ success: [{ key, acquire }] }, call);
-      const result = results?.[0] ?? fail('an acquire has no result');
-      if (!wait && !result.acquired) this.hasSentTicket = hasSentTicket;
-      return result;
-    } catch (error) {
-      if (!(error instanceof RailkvError) || error.reason !== 'VERSION_TOO_OLD') throw error;
-      this.hasSentTicket = hasSentTicket;
-    }
-    const create = {
-      conditions: [{ key, revision: 0 }],
-      success: [{ key, put: { value, ttlMs } }],
-      failure: [{ key, get: {} }],
-    };
-    const { succeeded, results } = await this.#send(create, call);
-    return { ...results?.[0], acquired: succeeded ?? false };
+    const { key, value, ttlMs, hasSentTicket } = this;
+    this.hasSentTicket = true;
+    const acquire = { ticket: this.#ticket, value, ttlMs, wait };
+    const { results } = await this.#send({ success: [{ key, acquire }] }, call);
+    const result = results?.[0] ?? fail('an acquire has no result');
+    if (!wait && !result.acquired) this.hasSentTicket = hasSentTicket;
+    return result;
   }
 
   /** Leaves the queue, and releases the lock if it has passed to the ticket. */

@@ -1,7 +1,6 @@
 /**
  * Acquires a lock. A waiter keeps a ticket in the key's queue by renewing it, and learns from a waiting read that the key has passed to it. A
- * waiter without a ticket, because the queue is full or the cluster has no queues yet, tries again at the same interval, and whenever
- * the key is absent.
+ * waiter without a ticket, because the queue is full, tries again at the same interval, and whenever the key is absent.
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';

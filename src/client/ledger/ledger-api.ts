@@ -20,7 +20,7 @@ type OrderOptions = CommandOptions & BuyerOption;
 export interface LedgerApi {
   /**
    * Holds seats at a price until the order is paid or `holdMs` has passed.
-   * @throws RailkvError with the same reasons as `tickets.buy`, or WAITLIST_FULL, WAITLIST_CLOSED, NOT_A_HOLD for the order that it replaces, or VERSION_TOO_OLD.
+   * @throws RailkvError with the same reasons as `tickets.buy`, or WAITLIST_FULL, WAITLIST_CLOSED, or NOT_A_HOLD for the order that it replaces.
    */
   hold(request: HoldRequest & Price & LinkOptions & OrderOptions & HoldOptions): Promise<Order>;
 
@@ -52,10 +52,7 @@ export interface LedgerApi {
   /** Records that the order's outcome has reached a linked order, so that the link is no longer pending. */
   linked(reference: string, result: LinkResult, options?: OrderOptions): Promise<Order>;
 
-  /**
-   * Records a result of the review of an itinerary in one of its legs. Repeating it succeeds.
-   * @throws RailkvError VERSION_TOO_OLD below cluster level 26.
-   */
+  /** Records a result of the review of an itinerary in one of its legs. Repeating it succeeds. */
   review(reference: string, result: ReviewResult, options?: OrderOptions): Promise<Order>;
 
   /** Records whether the provider paid out a refund. A failed refund waits for an operator (see `payments.retryRefunds`). */
@@ -80,21 +77,8 @@ export interface LedgerApi {
   /**
    * Appends records of calls that a service has served to the audit log of one node. After a failure they may have been appended,
    * and the next call goes to another node.
-   * @throws RailkvError NOT_IMPLEMENTED from a node of release 0.7.
    */
   recordAudit(records: readonly AuditRecord[], options?: CallOptions): Promise<void>;
-
-  /** @deprecated Use `recordRefund`. */
-  moneyBack(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order>;
-
-  /** @deprecated Use `recordNotification`. */
-  told(reference: string, result: NotificationResult, options?: OrderOptions): Promise<Order>;
-
-  /** @deprecated Use `subscribe`, which has other names for two options. */
-  follow(options: FollowOptions, handler: (task: OutboxTask) => Promise<void>): Subscription;
-
-  /** @deprecated Use `listOutbox`. */
-  owed(options?: ListOutboxOptions): Promise<OutboxList>;
 }
 
 /** One call that a service has served. The fields are those of the audit log in docs/reference/security.md. */
@@ -127,7 +111,7 @@ export interface Price {
   readonly fares: readonly number[];
   /** The ISO 4217 currency code, such as `CNY`. */
   readonly currency: string;
-  /** The refund terms to store with the order. They are stored only once every node supports them (cluster level 15). */
+  /** The refund terms to store with the order. */
   readonly refundTerms?: RefundTerms;
 }
 
@@ -163,7 +147,7 @@ export interface RefundResult {
   readonly refund?: string;
   /** Why the refund failed. Omit it if the refund succeeded. */
   readonly failure?: string;
-  /** Closes a failed refund instead of recording a result: how it was settled, in at most 200 characters. It needs cluster level 18. */
+  /** Closes a failed refund instead of recording a result: how it was settled, in at most 200 characters. */
   readonly note?: string;
 }
 
@@ -238,38 +222,3 @@ export interface OutboxList {
   /** The nodes that did not respond. Tasks of the groups that they lead are missing from the result. Absent if all responded. */
   readonly unanswered?: readonly string[];
 }
-
-/** Options of `ledger.follow`: `SubscribeOptions` with other names for two options. */
-export interface FollowOptions extends Pick<SubscribeOptions, 'kinds' | 'address'> {
-  /** @deprecated Use `SubscribeOptions.concurrency`. */
-  readonly atOnce: number;
-  /** @deprecated Use `SubscribeOptions.onError`. */
-  readonly trouble?: (node: string, error: RailkvError) => void;
-}
-
-/** @deprecated Use `ReceivedPayment`. */
-export type PaidMoney = ReceivedPayment;
-
-/** @deprecated Use `RefundRequest`. */
-export type MoneyRefund = RefundRequest;
-
-/** @deprecated Use `RefundResult`. */
-export type MoneyBack = RefundResult;
-
-/** @deprecated Use `NotificationResult`. */
-export type ToldResult = NotificationResult;
-
-/** @deprecated Use `OutboxKind`. */
-export type OwedKind = OutboxKind;
-
-/** @deprecated Use `Subscription`. */
-export type Following = Subscription;
-
-/** @deprecated Use `OutboxTask`. */
-export type OwedOrder = OutboxTask;
-
-/** @deprecated Use `ListOutboxOptions`. */
-export type OwedOptions = ListOutboxOptions;
-
-/** @deprecated Use `OutboxList`. */
-export type OwedList = OutboxList;

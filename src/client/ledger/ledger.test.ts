@@ -65,18 +65,8 @@ describe('the ledger', () => {
       { moneyBack: { debt: 1, refund: 're1' } },
     ],
     [
-      'a completed refund through the alias moneyBack',
-      (ledger) => ledger.moneyBack(REFERENCE, { debt: 1, refund: 're1' }, ASKED),
-      { moneyBack: { debt: 1, refund: 're1' } },
-    ],
-    [
       'a failed notification',
       (ledger) => ledger.recordNotification(REFERENCE, { revision: 2, failure: 'no such mailbox' }, ASKED),
-      { told: { revision: 2, failure: 'no such mailbox' } },
-    ],
-    [
-      'a failed notification through the alias told',
-      (ledger) => ledger.told(REFERENCE, { revision: 2, failure: 'no such mailbox' }, ASKED),
       { told: { revision: 2, failure: 'no such mailbox' } },
     ],
   ])('records %s', async (_, say, body) => {

@@ -3,11 +3,8 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { AUDIT, OWED } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
-import { usesLinks } from '../../rules/orders/order-links.js';
 import type { CallOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
-import type { Placement } from '../routing/placement.js';
 import { amountOf, numberOf } from '../tickets/money-results.js';
 import type { OrderCommands, OrderOptions } from '../tickets/order-commands.js';
 import { selectedPassengers } from '../tickets/refund-selection.js';
@@ -22,7 +19,6 @@ import type {
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 import type {
   AuditRecord,
-  FollowOptions,
   LedgerApi,
   ListOutboxOptions,
   NotificationResult,
@@ -52,7 +48,6 @@ export class Ledger implements LedgerApi {
 
   constructor(
     private readonly context: ClientContext,
-    private readonly placement: Placement,
     private readonly orders: OrderCommands,
   ) {}
 
@@ -72,13 +67,6 @@ export class Ledger implements LedgerApi {
       links: links?.map(linkToWire) ?? null,
       waitUntilMs: waitUntilMs ?? 0,
     };
-    // An older node would ignore the links, and hold the seats as an order of their own.
-    const isLinked = usesLinks(price);
-    await this.placement.requireLevel(
-      isLinked ? LEVEL_OF.links : LEVEL_OF.ledger,
-      isLinked ? 'the order has links or waits for seats' : 'the order has a price',
-      this.context.readDeadline(request),
-    );
     return this.orders.purchase(request, holdMs, price);
   }
 
@@ -175,11 +163,6 @@ export class Ledger implements LedgerApi {
       ...fee,
       amount: amountOf(fee.amount, 'amount'),
     }));
-    await this.placement.requireLevel(
-      changeFees.length > 0 ? LEVEL_OF.disruptions : LEVEL_OF.facts,
-      changeFees.length > 0 ? 'a change fee is refunded' : 'a waiver is stored',
-      this.context.readDeadline(options),
-    );
     return await this.orders.change(
       reference,
       (order) => ({ review: { order, ...result, changeFees } }),
@@ -192,13 +175,6 @@ export class Ledger implements LedgerApi {
     { debt, refund = '', failure = '', note }: RefundResult,
     options: OrderOptions = {},
   ): Promise<Order> {
-    // An older node would ignore the note, and record the refund as paid out.
-    if (note)
-      await this.placement.requireLevel(
-        LEVEL_OF.corrections,
-        'a failed refund is closed',
-        this.context.readDeadline(options),
-      );
     return await this.orders.change(
       reference,
       (order) => ({
@@ -268,23 +244,5 @@ export class Ledger implements LedgerApi {
       this.#auditFailures += 1;
       throw error;
     }
-  }
-
-  moneyBack(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order> {
-    return this.recordRefund(reference, result, options);
-  }
-
-  told(reference: string, result: NotificationResult, options?: OrderOptions): Promise<Order> {
-    return this.recordNotification(reference, result, options);
-  }
-
-  follow(options: FollowOptions, handler: (task: OutboxTask) => Promise<void>): Subscription {
-    const { kinds, atOnce, address = '' } = options;
-    const onError = (node: string, error: RailkvError): void => options.trouble?.(node, error);
-    return this.subscribe({ kinds, concurrency: atOnce, address, onError }, handler);
-  }
-
-  owed(options?: ListOutboxOptions): Promise<OutboxList> {
-    return this.listOutbox(options);
   }
 }

@@ -182,13 +182,16 @@ describe('an outbox consumer', () => {
   });
 });
 
-describe('the alias follow', () => {
-  test('takes atOnce for concurrency and trouble for onError', async () => {
+describe('the options of a subscription', () => {
+  test('set the address and the credit, and report errors', async () => {
     const { clock, cluster, railkv, work, follower } = await following();
     await follower.stop();
     const errors: string[] = [];
-    const trouble = (node: string, { reason }: RailkvError): number => errors.push(`${node} ${reason}`);
-    railkv.ledger.follow({ kinds: ['messages'], atOnce: 30, address: 'a.test:1', trouble }, work.take);
+    const onError = (node: string, { reason }: RailkvError): number => errors.push(`${node} ${reason}`);
+    railkv.ledger.subscribe(
+      { kinds: ['messages'], concurrency: 30, address: 'a.test:1', onError },
+      work.take,
+    );
     await clock.advance(10);
     expect(cluster.followed[3]?.said[0]).toMatchObject({ kinds: [2], address: 'a.test:1', room: 5 });
     cluster.give(3, 1);
@@ -199,22 +202,19 @@ describe('the alias follow', () => {
 });
 
 describe('the outbox list', () => {
-  test.each(['listOutbox', 'owed'] as const)(
-    'from %s merges all nodes, and names those that did not respond',
-    async (method) => {
-      const { clock, cluster, railkv } = await following();
-      cluster.answer(OWED.listOwed, (_, address) => {
-        if (address === addressOf('n2')) throw new RailkvError('UNREACHABLE', 'no connection');
-        const sinceMs = address === addressOf('n1') ? 20 : 10;
-        const order = { reference: `jinghu/G1/2026-12-01/r${sinceMs}`, state: 'sold' };
-        return { orders: [{ kind: 1, order, sinceMs }], waiting: 3, givenUp: 1, oldestMs: sinceMs };
-      });
-      const owed = await clock.run(railkv.ledger[method]());
-      expect(owed).toMatchObject({ waiting: 6, givenUp: 2, oldestMs: 10, unanswered: ['n2'] });
-      expect(owed.orders.map(({ sinceMs, kind }) => [sinceMs, kind])).toEqual([
-        [10, 'money'],
-        [20, 'money'],
-      ]);
-    },
-  );
+  test('merges all nodes, and names those that did not respond', async () => {
+    const { clock, cluster, railkv } = await following();
+    cluster.answer(OWED.listOwed, (_, address) => {
+      if (address === addressOf('n2')) throw new RailkvError('UNREACHABLE', 'no connection');
+      const sinceMs = address === addressOf('n1') ? 20 : 10;
+      const order = { reference: `jinghu/G1/2026-12-01/r${sinceMs}`, state: 'sold' };
+      return { orders: [{ kind: 1, order, sinceMs }], waiting: 3, givenUp: 1, oldestMs: sinceMs };
+    });
+    const owed = await clock.run(railkv.ledger.listOutbox());
+    expect(owed).toMatchObject({ waiting: 6, givenUp: 2, oldestMs: 10, unanswered: ['n2'] });
+    expect(owed.orders.map(({ sinceMs, kind }) => [sinceMs, kind])).toEqual([
+      [10, 'money'],
+      [20, 'money'],
+    ]);
+  });
 });

@@ -1,28 +1,5 @@
-/** Interprets the errors of the order service: whether a call may have taken effect, and whether the service is too old for it. */
+/** Interprets the errors of the order service: whether a call may have taken effect. */
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
-
-/**
- * Returns true if the service rejected the request for containing no purchase. An old service does so when the purchase is in a
- * field that it does not know.
- */
-export const foundNoPurchase = (error: unknown): boolean =>
-  error instanceof RailkvError &&
-  error.reason === 'INVALID_REQUEST' &&
-  error.metadata['field'] === 'purchase';
-
-export function featureOf({ itinerary, waitlist, change }: pb.PlaceRequest.$Properties): string {
-  if (itinerary) return 'itineraries';
-  if (waitlist) return 'waitlist requests';
-  return change ? 'ticket changes' : 'chosen seats and reduced fares';
-}
-
-export const serviceTooOld = (feature: string, cause: RailkvError): RailkvError =>
-  new RailkvError(
-    'VERSION_TOO_OLD',
-    `the order service is too old for ${feature}: upgrade every order service, or order without them`,
-    { cause },
-  );
 
 /** Returns true if the service may have carried out the request although this attempt failed. */
 export const mayBeDone = ({ reason }: RailkvError): boolean =>

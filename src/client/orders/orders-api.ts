@@ -65,14 +65,14 @@ export interface OrdersApi {
   /**
    * Holds the seats of a journey with changes or of a return trip, on all legs or on none. It returns the first leg, with the total
    * price. `pay` and `cancel` act on all legs together.
-   * @throws RailkvError BAD_CONNECTION, VERSION_TOO_OLD, or a reason of `place`. `metadata.leg` is the position of the refused leg.
+   * @throws RailkvError BAD_CONNECTION, or a reason of `place`. `metadata.leg` is the position of the refused leg.
    */
   placeItinerary(request: ItineraryRequest): Promise<PlacedOrder>;
 
   /**
    * Joins the waitlist of up to five trains. It returns the dearest choice, which the buyer prepays with `pay`. The first choice that has
    * seats is sold, and the difference is refunded. If none gets seats, or after `cancel`, the whole prepayment is refunded.
-   * @throws RailkvError WAITLIST_FULL, WAITLIST_CLOSED, VERSION_TOO_OLD, or a reason of `place` other than SOLD_OUT.
+   * @throws RailkvError WAITLIST_FULL, WAITLIST_CLOSED, or a reason of `place` other than SOLD_OUT.
    */
   placeWaiting(request: WaitingRequest): Promise<PlacedOrder>;
 
@@ -177,7 +177,7 @@ export interface OrdersApi {
 
 /** The terms under which tickets are sold. */
 export interface SaleTerms {
-  /** The refund fees. Absent if the order service is of an older version. */
+  /** The refund fees. */
   readonly refund?: RefundTerms;
   /** Who may use each reduced fare. `language` is absent if the railway gives one text for all languages. */
   readonly conditions: readonly {
@@ -279,7 +279,7 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
   readonly pass?: string;
   /**
    * The reference of the buyer's unpaid order on the same run that this order corrects. The new order keeps its payment deadline, and its
-   * seats unless it asks for others. From cluster level 29, a refused correction leaves the old order as it was. A successful one does not
+   * seats unless it asks for others. A refused correction leaves the old order as it was. A successful one does not
    * count towards the daily limit on cancellations, and one that changes nothing returns the old order.
    */
   readonly replaces?: string;
@@ -337,9 +337,6 @@ export interface PaymentLink {
   readonly state: string;
 }
 
-/** @deprecated Use `PaymentLink`. */
-export type PaymentWay = PaymentLink;
-
 /** Options of `orders.list`. */
 export interface ListOrdersOptions extends CallOptions, BuyerOption {
   /** The page size, up to 100. Defaults to 20. */
@@ -378,7 +375,7 @@ export interface RefundQuote {
   readonly rule: string;
   /** When the quote expires, in milliseconds since the epoch. The refund is smaller after that. */
   readonly goodUntilMs?: number;
-  /** The fee as a percentage of the fares. Absent if the order service is of an older version. */
+  /** The fee as a percentage of the fares. */
   readonly feePercent?: number;
   /** The percentage that applies after `goodUntilMs`. Absent if the buyer can get no refund after that. */
   readonly nextFeePercent?: number;

@@ -9,7 +9,6 @@ import type { BuyerOption, CallOptions, ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { NOT_AFTER_MS_MAX } from '../delivery/command.js';
 import { makeOrderId } from '../delivery/request-id.js';
-import { UnsentError } from '../delivery/shared-stream.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { OrderCommands } from '../tickets/order-commands.js';
 import { passengerSelection } from '../tickets/refund-selection.js';
@@ -22,14 +21,7 @@ import type {
   ItineraryRequest,
   WaitingRequest,
 } from './booking-types.js';
-import {
-  featureOf,
-  foundNoPurchase,
-  isCertain,
-  mayBeDone,
-  paymentNotBegun,
-  serviceTooOld,
-} from './order-errors.js';
+import { isCertain, mayBeDone, paymentNotBegun } from './order-errors.js';
 import type {
   BuyerErasure,
   EraseBuyerOptions,
@@ -188,12 +180,7 @@ export class Orders implements OrdersApi {
       change: await this.#purchases.change(reference, request, deadline),
     };
     const call = { ...request, timeoutMs: deadline.remainingMs };
-    try {
-      return changeQuoteFrom(await this.services.ask(ORDERS.quoteChange, message, call));
-    } catch (error) {
-      const isAway = error instanceof RailkvError && error.reason === 'SERVICES_AWAY';
-      throw isAway && (await this.available(call)) ? serviceTooOld('ticket changes', error) : error;
-    }
+    return changeQuoteFrom(await this.services.ask(ORDERS.quoteChange, message, call));
   }
 
   async change(
@@ -235,10 +222,8 @@ export class Orders implements OrdersApi {
     };
     const call = { ...request, timeoutMs: deadline.remainingMs, onAttempt };
     let maybeDone = false;
-    let maybeReceived = false;
     const failed = (error: RailkvError): void => {
       maybeDone ||= mayBeDone(error);
-      maybeReceived ||= mayBeDone(error) && !(error instanceof UnsentError);
       if (maybeDone) message.keyUse = pb.KeyUse.KEY_USE_OPEN;
       else if (message.keyUse === pb.KeyUse.KEY_USE_NEW) message.keyUse = pb.KeyUse.KEY_USE_SETTLED;
     };
@@ -250,21 +235,12 @@ export class Orders implements OrdersApi {
       if (placed.payByMs && !body.pay) this.#remember(placed.order.reference, address);
       return placed;
     } catch (error) {
-      // An old service process rejects every request that lacks the field `purchase`. An earlier attempt at a newer process may
-      // still have placed the order.
-      const isTooOld = !body.purchase && foundNoPurchase(error);
-      if (error instanceof RailkvError && (isTooOld ? !maybeReceived : isCertain(error, maybeDone))) {
-        if (isTooOld) throw serviceTooOld(featureOf(body), error);
-        throw error;
-      }
+      if (error instanceof RailkvError && isCertain(error, maybeDone)) throw error;
       const { line, train, date } = new pb.RunKey(first?.run ?? {});
       const reference = formatOrderReference({ line, train, date, orderId: key });
-      const why = isTooOld
-        ? `, because one order service did not respond and another is too old for ${featureOf(body)}`
-        : '';
       throw new RailkvError(
         'UNKNOWN',
-        `order ${reference} may or may not have been placed${why}: read the order, or place it again with the same key`,
+        `order ${reference} may or may not have been placed: read the order, or place it again with the same key`,
         { metadata: { requestId: key, reference }, cause: error },
       );
     }
@@ -387,22 +363,14 @@ export class Orders implements OrdersApi {
     return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
   }
 
-  /**
-   * Reads the stored contact first, and sends the stored values for the fields that the caller omitted. A service of release
-   * 1eea501 needs this, because it ignores `keepEmail` and `keepWebhook` and stores whichever values it receives.
-   */
   async updateContact(
     { email, webhook, secret = '', language = '' }: OrderContact,
     options: CallOptions & BuyerOption & { readonly auditSeller?: string } = {},
   ): Promise<OrderContact> {
-    const known = await this.contact(options).catch((error: unknown): OrderContact => {
-      if (error instanceof RailkvError && error.metadata['field'] === 'contact') return {}; // The stored value is corrupt.
-      throw error;
-    });
     const message = {
       buyer: options.buyer ?? '',
-      email: email ?? known.email ?? '',
-      webhook: webhook ?? known.webhook ?? '',
+      email: email ?? '',
+      webhook: webhook ?? '',
       keepEmail: email === undefined,
       keepWebhook: webhook === undefined,
       ...(options.auditSeller && { auditSeller: options.auditSeller }),

@@ -35,7 +35,7 @@ export interface PaymentsApi {
   /**
    * Closes the failed refunds of an order. They keep the state `failed` and get the `note`, and can no longer be retried.
    * @param note How they were settled, such as "paid by bank transfer": 1 to 200 characters. The buyer can read it.
-   * @throws RailkvError ORDER_NOT_FOUND, VERSION_TOO_OLD below cluster level 18, or INVALID_REQUEST if the order has no failed refund.
+   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund.
    */
   closeRefunds(reference: string, note: string, options?: CallOptions & BuyerOption): Promise<Order>;
 
@@ -46,9 +46,6 @@ export interface PaymentsApi {
    * @throws RailkvError NO_LEADER if a recovered group has no leader, and so still refuses purchases.
    */
   resumeSales(reason: string, options?: CallOptions): Promise<boolean>;
-
-  /** @deprecated Use `retryRefunds`. */
-  payBackAgain(reference: string, options?: CallOptions & BuyerOption): Promise<Order>;
 }
 
 /** Options of `payments.reconcile`. */
@@ -57,8 +54,6 @@ export interface ReconcileOptions extends CallOptions {
   readonly sinceMs?: number;
   /** Reports the differences without fixing them. */
   readonly dryRun?: boolean;
-  /** @deprecated Use `dryRun`. Nothing is fixed if either is true. */
-  readonly onlyLook?: boolean;
   /** After a restore, the id of the former cluster. It declares that this cluster will never run again, if the service cannot tell. */
   readonly formerGone?: string;
   /**
@@ -106,7 +101,7 @@ export interface PaymentDifference {
   readonly mended: boolean;
   /** In a dry run, the fix that would be applied. Absent if an operator must fix the mismatch manually. */
   readonly remedy?: string;
-  /** The buyer of the payment's order. Older services omit it. */
+  /** The buyer of the payment's order. */
   readonly buyer?: string;
   /** Present if the order is lost, unless it was archived after the snapshot, or by the lost replicas of a recovered group. */
   readonly mayBeArchived?: true;
@@ -145,6 +140,3 @@ export interface UnnotifiedBuyer extends Pick<OpenDifference, 'reference' | 'pay
   /** Why the notice was not delivered. Absent before the first attempt. */
   readonly failure?: string;
 }
-
-/** @deprecated Use `ReconcileProgress`. */
-export type Reconciled = ReconcileProgress;

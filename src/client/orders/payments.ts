@@ -1,6 +1,7 @@
 /** Implements `PaymentsApi` with calls to the payment service. */
 import type { pb } from '../../proto/index.js';
 import { PAYMENTS } from '../../proto/services.js';
+import { invalidArgument } from '../arguments.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { Order } from '../types/ticket-types.js';
@@ -27,10 +28,6 @@ export class Payments implements PaymentsApi {
     const request = { reference, buyer, ...(notPaid && { notPaid }) };
     const { order } = await this.services.ask(PAYMENTS.payBackAgain, request, options);
     return orderFrom(order);
-  }
-
-  payBackAgain(reference: string, options?: CallOptions & BuyerOption): Promise<Order> {
-    return this.retryRefunds(reference, options);
   }
 
   async differences({
@@ -82,16 +79,19 @@ export class Payments implements PaymentsApi {
     const {
       sinceMs = 0,
       dryRun = false,
-      onlyLook = false,
       formerGone = '',
       archivedRuns,
       archivedShares = [],
       ...call
     } = options;
+    // To ignore a mistaken name of `dryRun` would issue refunds.
+    const mistaken = Object.keys(call).find((name) => /dry|look/i.test(name));
+    if (mistaken !== undefined)
+      throw invalidArgument(mistaken, `payments.reconcile has no option ${mistaken}: pass dryRun`);
     const archive = archivedRuns && { archiveChecked: true, archivedRuns: [...archivedRuns] };
     const responses = this.services.stream(
       PAYMENTS.reconcile,
-      { sinceMs, onlyLook: dryRun || onlyLook, formerGone, ...archive, archivedShares: [...archivedShares] },
+      { sinceMs, onlyLook: dryRun, formerGone, ...archive, archivedShares: [...archivedShares] },
       { timeoutMs: RECONCILE_TIMEOUT_MS, ...call },
     );
     for await (const response of responses) {

@@ -14,12 +14,12 @@ export interface RoomsApi {
   /**
    * Creates a room. From then on, its runs are sold only to admitted buyers. The call is idempotent and audited, and needs the role
    * `operator` or `railway` and the sales mode `paid`.
-   * @throws RailkvError ROOM_EXISTS, INVALID_REQUEST or VERSION_TOO_OLD.
+   * @throws RailkvError ROOM_EXISTS or INVALID_REQUEST.
    */
   create(room: NewRoom, options?: CallOptions): Promise<CreatedRoom>;
 
   /**
-   * Stops admitting buyers. Buyers can still join, and admitted buyers can still order. From cluster level 29, a paused room does
+   * Stops admitting buyers. Buyers can still join, and admitted buyers can still order. A paused room does
    * not run out.
    * @throws RailkvError ROOM_NOT_FOUND.
    */
@@ -34,14 +34,14 @@ export interface RoomsApi {
   /**
    * Gives a room a later end, and keeps its queue and passes. During a pause it sets `plannedEndsMs`. The call is idempotent.
    * @param endsMs The new end, in milliseconds since the epoch.
-   * @throws RailkvError ROOM_NOT_FOUND, INVALID_REQUEST, or VERSION_TOO_OLD below cluster level 29.
+   * @throws RailkvError ROOM_NOT_FOUND or INVALID_REQUEST.
    */
   extend(id: string, endsMs: number, options?: CallOptions): Promise<RoomSettings>;
 
   /**
    * Gives a room a later opening, moves its end equally, and keeps its passes. The call is idempotent.
    * @param opensMs The new opening, in milliseconds since the epoch.
-   * @throws RailkvError ROOM_NOT_FOUND, INVALID_REQUEST from 15 s before the lottery, or VERSION_TOO_OLD below cluster level 29.
+   * @throws RailkvError ROOM_NOT_FOUND, or INVALID_REQUEST from 15 s before the lottery.
    */
   postpone(id: string, opensMs: number, options?: CallOptions): Promise<RoomSettings>;
 
@@ -49,7 +49,7 @@ export interface RoomsApi {
    * Adds runs of other service dates to a room, such as one that leaves at 00:30 on the room's date. They stay in it until it ends, even
    * if their own service date has a room. A run need not be published yet. The call is idempotent, and waits up to 3 s until every
    * node knows of the change.
-   * @throws RailkvError ROOM_NOT_FOUND, INVALID_REQUEST, or VERSION_TOO_OLD below cluster level 30.
+   * @throws RailkvError ROOM_NOT_FOUND or INVALID_REQUEST.
    */
   cover(id: string, runs: readonly RunKey[], options?: CallOptions): Promise<RoomSettings>;
 

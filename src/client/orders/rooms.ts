@@ -5,7 +5,6 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT, ROOMS } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { parsePass, passStanding, roomFromWire } from '../../rules/orders/room-pass.js';
 import { roomSettingsFromWire } from '../../rules/orders/rooms.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
@@ -154,17 +153,7 @@ export class Rooms implements RoomsApi {
     options: CallOptions,
   ): Promise<pb.ChangeRoomResponse> {
     const deadline = this.context.commandDeadline(options);
-    if (change.replace)
-      await this.placement.requireLevel(LEVEL_OF.replacedRooms, 'the call replaces a waiting room', deadline);
-    if (change.cover)
-      await this.placement.requireLevel(LEVEL_OF.roomRuns, 'the call adds runs to a waiting room', deadline);
-    if (change.extend || change.postpone)
-      await this.placement.requireLevel(
-        LEVEL_OF.roomTimes,
-        'the call changes the times of a waiting room',
-        deadline,
-      );
-    await this.placement.requireLevel(LEVEL_OF.rooms, 'the call changes a waiting room', deadline);
+    if (change.replace) await this.placement.requireUpgraded('the call replaces a waiting room', deadline);
     return await this.placement.write(PLACEMENT.changeRoom, change, deadline);
   }
 

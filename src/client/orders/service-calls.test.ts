@@ -144,19 +144,17 @@ describe('a sick process', () => {
 });
 
 describe('the payments API', () => {
-  it.each(['retryRefunds', 'payBackAgain'] as const)('retries failed refunds with %s', async (method) => {
+  it('retries failed refunds', async () => {
     const { railkv, run, cluster } = await withServices('a.test:1');
     const reference = 'jinghu/G1/2026-12-01/o1';
     cluster.answer(PAYMENTS.payBackAgain, () => ({ order: { reference, state: 'refunded' } }));
-    expect(await run(railkv.payments[method](reference, { buyer: 'bob' }))).toMatchObject({ reference });
+    expect(await run(railkv.payments.retryRefunds(reference, { buyer: 'bob' }))).toMatchObject({ reference });
     expect(cluster.calls.at(-1)?.request).toMatchObject({ reference, buyer: 'bob' });
   });
 
   it.each([
     [{}, false],
     [{ dryRun: true }, true],
-    [{ onlyLook: true }, true],
-    [{ dryRun: false, onlyLook: true }, true],
   ])('reconciles with the options %j as a dry run: %s', async (options, expected) => {
     const { railkv, run, cluster } = await withServices('a.test:1');
     const dryRuns: boolean[] = [];
@@ -166,6 +164,12 @@ describe('the payments API', () => {
     });
     await run(railkv.payments.reconcile(options)[Symbol.asyncIterator]().next());
     expect(dryRuns).toEqual([expected]);
+  });
+
+  it.each(['onlyLook', 'dry_run'])('refuses the option %s instead of issuing refunds', async (name) => {
+    const { railkv, run } = await withServices('a.test:1');
+    const progress = railkv.payments.reconcile({ [name]: true })[Symbol.asyncIterator]();
+    await expect(run(progress.next())).rejects.toThrow(`has no option ${name}: pass dryRun`);
   });
 });
 

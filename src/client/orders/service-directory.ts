@@ -14,7 +14,7 @@ import type { Placement } from '../routing/placement.js';
 /** A call that finds the list older than this refreshes it in the background. An idle client does not refresh it. */
 export const SERVICES_REFRESH_MS = 5_000;
 /**
- * How long the client remembers that a process returned NOT_IMPLEMENTED. The entry expires because a newer process may take over the
+ * How long the client remembers that a process returned NOT_IMPLEMENTED. The entry expires because another process may take over the
  * address.
  */
 export const UNSUPPORTED_MS = 60_000;

@@ -39,8 +39,8 @@ export interface Cluster {
   /** The id of the node that responded. */
   readonly answeredBy: string;
   /**
-   * The sales mode, which applies to tickets without a price. `open`: their buyers are not notified. `told`: they are.
-   * `paid`: as `told`, and buyers must use the order service even on a line without fares.
+   * The sales mode, which applies to tickets without a price. `open`: their buyers are not notified. `notify`: they are.
+   * `paid`: as `notify`, and buyers must use the order service even on a line without fares.
    */
   readonly sales: SalesMode;
   /** The agencies that may sell without a payment where tickets have a price. It is absent if no list was ever set, which trusts none. */

@@ -2,16 +2,12 @@
  * Chooses how a request reaches the leader of a group: directly, or through another node if this client cannot reach the leader.
  * That node forwards the request over its peer connection (forwarding.proto).
  */
-import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { hasNothingReadFlag } from '../../proto/nothing-read.js';
 import { FORWARDING, type Method, queryName } from '../../proto/services.js';
 import type { Attempt, ClientTransport } from '../client-transport.js';
 import type { NodeDirectory } from './node-directory.js';
 import type { RouteCache } from './route-cache.js';
-
-/** How long the client remembers that a node is too old to forward. The entry expires because the node may be upgraded. */
-const TOO_OLD_MS = 60_000;
 
 export interface LeaderPath {
   /** The address to which the request is sent. */
@@ -24,8 +20,6 @@ export interface LeaderPath {
 export const servedAt = ({ address, forwardTo }: LeaderPath): string => forwardTo?.address ?? address;
 
 export class LeaderPaths {
-  /** For each address that lacks the method Forward, the monotonic time in milliseconds until which it is not asked again. */
-  readonly #tooOldUntilMs = new Map<string, number>();
   /**
    * The last node that could not reach a leader. Another is preferred even if the call has already tried it, because the only node
    * that reaches the leader may be the one that has just named it.
@@ -34,7 +28,6 @@ export class LeaderPaths {
 
   constructor(
     private readonly transport: ClientTransport,
-    private readonly clock: Clock,
     private readonly directory: NodeDirectory,
     private readonly routes: RouteCache,
   ) {}
@@ -46,10 +39,7 @@ export class LeaderPaths {
     const leader = nodeId === undefined ? undefined : directory.addressOf(nodeId);
     if (nodeId === undefined || leader === undefined) return undefined;
     if (!directory.isUnavailable(leader)) return tried.has(leader) ? undefined : { address: leader };
-    const nowMs = this.clock.monotonicMs();
-    const able = [...directory.nodes.values()].filter(
-      (each) => !directory.isUnavailable(each) && (this.#tooOldUntilMs.get(each) ?? nowMs) <= nowMs,
-    );
+    const able = [...directory.nodes.values()].filter((each) => !directory.isUnavailable(each));
     const preferred = able.filter((each) => each !== this.#failedForwarder);
     const address = directory.pick(preferred.length > 0 ? preferred : able, tried);
     return address === undefined ? undefined : { address, forwardTo: { nodeId, address: leader } };
@@ -80,25 +70,14 @@ export class LeaderPaths {
   }
 
   #forwardingError(error: RailkvError, address: string): RailkvError {
-    const cause = { cause: error };
     if (error.reason === 'NO_LEADER') this.#failedForwarder = address;
-    if (error.reason === 'NOT_IMPLEMENTED') {
-      this.#tooOldUntilMs.set(address, this.clock.monotonicMs() + TOO_OLD_MS);
-      return new RailkvError(
-        'NOT_LEADER',
-        `the leader cannot be reached, and ${address} is too old to forward to it`,
-        cause,
-      );
-    }
     // A SERVER_BUSY with a cause comes from gRPC, which may reset a call that the node has already read.
     const isReset = error.reason === 'SERVER_BUSY' && error.cause !== undefined;
     const isUnanswered = isReset || error.reason === 'DEADLINE_EXCEEDED' || error.reason === 'UNREACHABLE';
     if (!isUnanswered || hasNothingReadFlag(error)) return error;
     this.directory.markUnavailable(address);
-    return new RailkvError(
-      'UNKNOWN',
-      `the request was sent through ${address}, but no response arrived`,
-      cause,
-    );
+    return new RailkvError('UNKNOWN', `the request was sent through ${address}, but no response arrived`, {
+      cause: error,
+    });
   }
 }

@@ -7,7 +7,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../../proto/keys.js';
 import { type Method, PLACEMENT } from '../../proto/services.js';
-import { levelFromWire } from '../../proto/versions.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
 import { attemptMsWithin, callWithRetries, isTransient } from '../retry/retrying.js';
@@ -111,8 +111,7 @@ export class Placement {
 
   /** @throws RailkvError GROUP_NOT_FOUND if the cluster has no such group. */
   async routeOf(group: number, deadline: Deadline): Promise<Route> {
-    const routes = await this.routes({ groups: [group] }, () => deadline);
-    const route = routes.find((each) => each.group === group); // Older versions ignore the filter.
+    const [route] = await this.routes({ groups: [group] }, () => deadline);
     if (route !== undefined) return route;
     throw new RailkvError(
       'GROUP_NOT_FOUND',
@@ -179,15 +178,15 @@ export class Placement {
   }
 
   /**
-   * Checks that the cluster level (the cluster-wide feature version) is at least `needed`. Call it before sending a command with
-   * newer fields, because a leader on an older version would silently ignore the fields that it does not know.
+   * Checks that the upgrade from release 0.9 is complete. Call it before sending a command with newer fields, because a leader of 0.9
+   * would silently ignore them.
    * @param what Describes the feature for the error message.
    * @throws RailkvError VERSION_TOO_OLD.
    */
-  async requireLevel(needed: number, what: string, deadline: Deadline): Promise<void> {
-    if (this.#level >= needed) return; // The level never decreases.
-    this.#level = levelFromWire((await this.read(PLACEMENT.getCluster, {}, deadline)).level);
-    if (this.#level >= needed) return;
+  async requireUpgraded(what: string, deadline: Deadline): Promise<void> {
+    const isUpgraded = (): boolean => this.#level >= LEVEL_OF.safeDefaults; // The level never decreases.
+    if (!isUpgraded()) this.#level = (await this.read(PLACEMENT.getCluster, {}, deadline)).level;
+    if (isUpgraded()) return;
     throw new RailkvError(
       'VERSION_TOO_OLD',
       `${what}, which the cluster cannot store at level ${this.#level}: upgrade every node (railkv status shows their versions)`,
@@ -209,7 +208,7 @@ export class Placement {
     const response = await this.read(PLACEMENT.getCluster, {}, this.context.readDeadline({}));
     const cluster = clusterFrom(response);
     this.context.joinCluster(cluster.clusterId);
-    this.#level = Math.max(this.#level, levelFromWire(response.level));
+    this.#level = Math.max(this.#level, response.level);
     this.context.directory.learnNodes(cluster.nodes, cluster.revision);
     return cluster;
   }

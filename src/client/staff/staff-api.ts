@@ -54,7 +54,7 @@ export interface StaffApi {
    * linearizable by default.
    * @param options.passenger Lists only the order in which this passenger has a held or sold ticket. A run has at most one.
    * @param options.orderId Lists only the orders with this id, which the audit log then names. Two buyers can have chosen the same id.
-   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
    */
   orders(
     run: RunKey,
@@ -64,14 +64,14 @@ export interface StaffApi {
   /**
    * Follows the orders that are created or changed. Without a cursor, it begins with all orders that the store has. It does not report
    * that an order was removed from the store.
-   * @throws RailkvError CURSOR_EXPIRED, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError CURSOR_EXPIRED or LINE_NOT_FOUND.
    */
   changes(options?: LineFeedOptions): AsyncIterable<ChangeBatch<ChangedOrder>>;
 
   /**
    * Returns the orders in which a passenger has a held or sold ticket, sorted by departure. It looks the passenger up in every run
    * whose service date is `date`, and fails if any run cannot be read.
-   * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError INVALID_REQUEST or LINE_NOT_FOUND.
    */
   findTickets(
     request: { readonly passenger: string; readonly date: string } & ManyRunsOptions,
@@ -80,14 +80,14 @@ export interface StaffApi {
   /**
    * Adds up the tickets, money and load of a day's runs, as they are now. It fails if any run cannot be read, and names the lines
    * whose runs are missing because they are archived. Runs are read one after another, so a report is not a snapshot while they are on sale.
-   * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError INVALID_REQUEST or LINE_NOT_FOUND.
    */
   report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport>;
 
   /**
    * Adds up the payments that were received and the refunds that were sent in a period, whenever their orders were placed. It reads every
    * run in the store.
-   * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   * @throws RailkvError INVALID_REQUEST or LINE_NOT_FOUND.
    */
   cashReport(request: CashPeriod & ManyRunsOptions): Promise<CashReport>;
 
@@ -97,13 +97,13 @@ export interface StaffApi {
    * @param options.atMs When the ticket was shown, for a check that was made offline. Defaults to the cluster's time. A time
    *   more than a day in the future is rejected with INVALID_REQUEST. If staff have undone a check since that time, nothing is
    *   recorded, and the verdict is `already-checked`.
-   * @throws RailkvError RUN_NOT_FOUND, RUN_RETIRED or VERSION_TOO_OLD. After UNKNOWN, repeat the call with the same request id.
+   * @throws RailkvError RUN_NOT_FOUND or RUN_RETIRED. After UNKNOWN, repeat the call with the same request id.
    */
   check(ticket: SignedTicket, options?: CommandOptions & { readonly atMs?: number }): Promise<CheckResult>;
   /**
    * Removes the check of a ticket, so that it can be checked, changed or refunded again. The order's history gets the change
    * `check undone` with the reason. It needs the role clerk or operator.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, VERSION_TOO_OLD, or INVALID_REQUEST if the ticket has no check.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, or INVALID_REQUEST if the ticket has no check.
    */
   undoCheck(reference: string, options: CheckUndoing & CommandOptions): Promise<ListedOrder>;
 }

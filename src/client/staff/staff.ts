@@ -3,7 +3,6 @@
 import { RailkvError } from '../../proto/errors.js';
 import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import type { SignedTicket } from '../../rules/orders/barcode.js';
 import type { ClusterApi, TicketsApi } from '../api.js';
 import type { CommandOptions, ReadCallOptions } from '../call-options.js';
@@ -13,7 +12,6 @@ import type { Reads } from '../delivery/reads.js';
 import { runSubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch, LineFeedOptions } from '../feed/feed-types.js';
 import type { Feeds } from '../feed/feeds.js';
-import type { Placement } from '../routing/placement.js';
 import { requireOrderAddress } from '../tickets/order-commands.js';
 import type { RunKey } from '../types/ticket-types.js';
 import { checkResultFrom, listedFrom } from './check-results.js';
@@ -26,7 +24,6 @@ export class Staff implements StaffApi {
 
   constructor(
     private readonly context: ClientContext,
-    private readonly placement: Placement,
     private readonly reads: Reads,
     private readonly commands: Commands,
     tickets: TicketsApi,
@@ -63,8 +60,6 @@ export class Staff implements StaffApi {
     signed: SignedTicket,
     options: CommandOptions & { readonly atMs?: number } = {},
   ): Promise<CheckResult> {
-    const what = 'the call records a ticket check';
-    await this.placement.requireLevel(LEVEL_OF.lifeCycle, what, this.context.readDeadline(options));
     const {
       run: { line, train, date },
       buyer,
@@ -91,11 +86,6 @@ export class Staff implements StaffApi {
     { buyer, passenger, reason, ...options }: CheckUndoing & CommandOptions,
   ): Promise<ListedOrder> {
     const { run, orderId } = requireOrderAddress(reference);
-    await this.placement.requireLevel(
-      LEVEL_OF.facts,
-      'the call undoes a ticket check',
-      this.context.readDeadline(options),
-    );
     const undoCheck = { run, orderId, buyer, passengerId: passenger, reason };
     return await this.commands.execute(runSubject(run), { undoCheck }, options, {
       result: ({ order, present }) => listedFrom(buyer, present ?? order),
@@ -109,8 +99,6 @@ export class Staff implements StaffApi {
     // On the wire an empty id means all passengers.
     if (options.passenger === '')
       throw new RailkvError('INVALID_REQUEST', 'the passenger id is empty: omit it to list all orders');
-    const what = 'the call lists the orders of a run';
-    await this.placement.requireLevel(LEVEL_OF.lifeCycle, what, this.context.readDeadline(options));
     const { passenger: passengerId = '', orderId } = options;
     let after: Uint8Array = new Uint8Array();
     do {
@@ -122,9 +110,7 @@ export class Staff implements StaffApi {
         TICKETS.listOrders,
         (read) => ({ ...read, ...request }),
       );
-      const listed = response.orders.map(({ buyer, order }) => listedFrom(buyer, order));
-      // An older node ignores the order id.
-      yield* listed.filter((order) => orderId === undefined || order.orderId === orderId);
+      for (const { buyer, order } of response.orders) yield listedFrom(buyer, order);
       after = response.next;
     } while (after.length > 0);
   }

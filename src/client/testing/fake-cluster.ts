@@ -58,7 +58,7 @@ export class FakeCluster implements ClientTransport {
   readonly groups = new Map<number, FakeGroup>();
   readonly commands: CommandRecord[] = [];
   readonly calls: CallRecord[] = [];
-  /** The streams that are rejected, so that only unary calls are served, as in older versions. */
+  /** The streams that are rejected, so that only unary calls are served. */
   readonly lackingStreams = new Set([CALLS.stream.path]);
   /** The number of commands in each message, in order of arrival. */
   readonly batches: number[] = [];

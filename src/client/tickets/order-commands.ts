@@ -1,9 +1,7 @@
 /** Builds the commands that create and change orders. Orders with and without a price share this code. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { parseOrderReference } from '../../rules/orders/order-reference.js';
-import { hasChoices } from '../../rules/orders/passenger-choices.js';
 import { passengerIdRefusal } from '../../rules/orders/passenger-id.js';
 import { checkObject, checkString } from '../arguments.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
@@ -77,14 +75,7 @@ export class OrderCommands {
       holdMs,
       ...price,
     };
-    // An older node would ignore the chosen seats and passenger kinds, and sell other seats.
-    if (hasChoices(purchase))
-      await this.placement.requireLevel(LEVEL_OF.lifeCycle, 'the purchase names seats or kinds', deadline);
-    if (request.corrects) {
-      // An older node would ignore the field, and leave the buyer with both orders.
-      await this.placement.requireLevel(LEVEL_OF.holdCorrections, 'the purchase corrects a hold', deadline);
-      purchase.corrects = request.corrects;
-    }
+    if (request.corrects) purchase.corrects = request.corrects;
     if (request.external !== undefined) purchase.external = await this.#external(request.external, request);
     const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;
     return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
@@ -116,7 +107,6 @@ export class OrderCommands {
     return await this.change(reference, (order) => ({ confirm: { order, external } }), options);
   }
 
-  /** Checks the level too, because an older node would ignore the field and sell the order without it. */
   async #external(external: ExternalSale, options: CallOptions): Promise<pb.ExternalSale.$Properties> {
     checkObject(external, 'external', 'an object with reference, amount and currency');
     const checked = {
@@ -125,7 +115,7 @@ export class OrderCommands {
       currency: checkString(external.currency, 'external.currency'),
     };
     const what = 'the order has an external reference and amount';
-    await this.placement.requireLevel(LEVEL_OF.ownPayments, what, this.context.readDeadline(options));
+    await this.placement.requireUpgraded(what, this.context.readDeadline(options));
     return checked;
   }
 

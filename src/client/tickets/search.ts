@@ -122,10 +122,6 @@ export class Search {
     return { found: stations.map(stationLinesFrom), revision };
   }
 
-  /**
-   * Returns station suggestions for the text. An older node ignores the `suggestions` field of the request. The result is then
-   * the stations that it matched by whole words, or else the five similar names that it returned.
-   */
   async suggest(text: string, limit: number, deadline: Deadline): Promise<readonly Station[]> {
     if (!Number.isInteger(limit) || limit < 1 || limit > SUGGESTIONS_MAX)
       throw new RailkvError('INVALID_REQUEST', `the limit ${limit} is invalid: use 1 to ${SUGGESTIONS_MAX}`);

@@ -23,15 +23,9 @@ export function setBlockFrom(request: BlockRequest): pb.SetBlock.$Properties {
 const invalid = (field: string, message: string): RailkvError =>
   new RailkvError('INVALID_REQUEST', message, { metadata: { field } });
 
-/** @throws RailkvError VERSION_TOO_OLD if the node ignored the request for a seat map */
 export function seatMapFrom(response: pb.GetRunResponse): SeatMap {
   const { run, asOf } = runDetailFrom(response);
-  if (!response.seatMap)
-    throw new RailkvError(
-      'VERSION_TOO_OLD',
-      'the node that responded has no seat maps: upgrade every node (railkv status shows their versions)',
-    );
-  const free = response.seatMap.free;
+  const free = response.seatMap?.free ?? [];
   return {
     run,
     coaches: response.coaches

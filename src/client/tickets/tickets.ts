@@ -4,10 +4,8 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { LINES_PER_GROUP_MAX } from '../../rules/cluster/placement-limits.js';
 import { presentStops } from '../../rules/trains/added-stops.js';
-import { nearDateFilter } from '../../rules/trains/near-date.js';
 import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import type { TicketsApi } from '../api.js';
 import { checkInteger, checkObject, invalidArgument } from '../arguments.js';
@@ -99,16 +97,16 @@ export class Tickets implements TicketsApi {
   }
 
   buy(request: BuyRequest & OrderOptions & NoPriceOption & ExternalOption): Promise<Order> {
-    return this.#sell(request, () => this.orders.purchase(request, 0));
+    return this.orders.purchase(request, 0);
   }
 
   async hold(request: HoldRequest & OrderOptions & NoPriceOption & ExternalOption): Promise<Order> {
     if (!(request.holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
-    return this.#sell(request, () => this.orders.purchase(request, request.holdMs));
+    return this.orders.purchase(request, request.holdMs);
   }
 
   confirm(reference: string, options: OrderOptions & NoPriceOption & ExternalOption = {}): Promise<Order> {
-    return this.#sell(options, () => this.orders.confirm(reference, options));
+    return this.orders.confirm(reference, options);
   }
 
   async extendHold(reference: string, options: OrderOptions & { readonly holdMs: number }): Promise<Order> {
@@ -117,24 +115,12 @@ export class Tickets implements TicketsApi {
     if (holdMs < 1 || holdMs > HOLD_MS_MAX)
       throw invalidArgument('holdMs', `holdMs is ${holdMs}: pass from 1 to ${HOLD_MS_MAX} (24 hours)`);
     const deadline = this.context.readDeadline(options);
-    await this.placement.requireLevel(LEVEL_OF.ownPayments, 'the hold would be extended', deadline);
+    await this.placement.requireUpgraded('the hold would be extended', deadline);
     return await this.orders.change(reference, (order) => ({ extendHold: { order, holdMs } }), options);
   }
 
   enterLost(lost: LostOrder & CallOptions & BuyerOption): Promise<Order> {
     return enterLostOrder(this, this.orders, lost, this.context.readDeadline(lost).remainingMs);
-  }
-
-  /**
-   * Runs `send`. If `noPrice` is set, it first checks that all nodes support that option. An older node would ignore it, and
-   * would sell without checking the caller's role or writing the audit record.
-   */
-  #sell(options: CallOptions & NoPriceOption, send: () => Promise<Order>): Promise<Order> {
-    if (options.noPrice !== true) return send();
-    const what = 'a sale without a price needs an audit record';
-    return this.placement
-      .requireLevel(LEVEL_OF.fareRecord, what, this.context.readDeadline(options))
-      .then(send);
   }
 
   cancel(reference: string, options: OrderOptions = {}): Promise<Order> {
@@ -219,7 +205,6 @@ export class Tickets implements TicketsApi {
     const end = prefixEnd(lineKey(line));
     let at = lineKey(line);
     let after = { train: '', date: '' };
-    const isNear = nearDateFilter(options.nearDate);
     for (;;) {
       const { response, route } = await this.reads.at(
         at,
@@ -239,13 +224,7 @@ export class Tickets implements TicketsApi {
         }),
       );
       const page = response.runs.map(runSummaryFrom);
-      // An older node ignores the filters.
-      yield* page.filter(
-        (each) =>
-          (!options.suspended || (each.suspended ?? each.suspensionLifted)) &&
-          (!options.cancelled || each.cancelled) &&
-          isNear(each.run.date, each.departureMs, each.arrivalMs + 1_000 * (each.arrivalDelayS ?? 0)),
-      );
+      yield* page;
       const last = page.at(-1)?.run;
       if (response.more && last !== undefined) {
         after = { train: last.train, date: last.date };
@@ -306,13 +285,6 @@ export class Tickets implements TicketsApi {
         `linesPerGroup is ${linesPerGroup}: use a whole number from 1 to ${LINES_PER_GROUP_MAX}`,
       );
     const deadline = this.context.commandDeadline({ timeoutMs: REGISTRATION_TIMEOUT_MS, ...options });
-    // An older node would ignore the field, and create a group for each line.
-    if (linesPerGroup > 1)
-      await this.placement.requireLevel(
-        LEVEL_OF.sharedGroups,
-        'the lines would have shared groups',
-        deadline,
-      );
     const registered = new Map<string, Line>();
     let created = 0;
     for (const batch of registrationBatches(lines, linesPerGroup)) {
@@ -326,7 +298,6 @@ export class Tickets implements TicketsApi {
 
   async recordFares({ report, forget = [] }: FareRecordChange, options: CallOptions = {}): Promise<void> {
     const deadline = this.context.commandDeadline(options);
-    await this.placement.requireLevel(LEVEL_OF.fareRecord, 'the call records fares', deadline);
     const request = {
       forget: [...forget],
       ...(report && {
@@ -337,14 +308,6 @@ export class Tickets implements TicketsApi {
   }
 
   async publish(plan: NewRunPlan, options: CommandOptions = {}): Promise<Replayable> {
-    const hasRules = plan.stops.some((stop) => stop.boarding || stop.alighting || stop.timezone);
-    if (hasRules)
-      await this.placement.requireLevel(
-        LEVEL_OF.stopRules,
-        'the run has boarding or alighting restrictions, or time zones for individual stops',
-        this.context.readDeadline(options),
-      );
-    if (plan.sale) await this.#requireLifeCycle('the run has sale times', options);
     return await this.#planStations.around(plan.run.line, plan.stops, options, () =>
       this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NO_RESULT),
     );
@@ -359,15 +322,12 @@ export class Tickets implements TicketsApi {
   async setSaleTimes(run: RunKey, sale: SaleTimes, options: CommandOptions = {}): Promise<Replayable> {
     const { line, train, date } = run;
     const setSale = { run: { line, train, date }, sale: saleTimesToWire(sale) };
-    // An older node would ignore the times and read the command as closing the sale.
-    await this.#requireLifeCycle('the run would have sale times', options);
     return await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
   }
 
   async setDelays(run: RunKey, report: DelayReport, options: CommandOptions = {}): Promise<Replayable> {
     const { line, train, date } = run;
     const setRunning = { run: { line, train, date }, delays: delaysToWire(report) };
-    await this.#requireLifeCycle('the run would have delays', options);
     return await this.commands.execute(runSubject(run), { setRunning }, options, NO_RESULT);
   }
 
@@ -385,13 +345,12 @@ export class Tickets implements TicketsApi {
     setBlock: pb.SetBlock.$Properties,
     options: CommandOptions,
   ): Promise<Replayable> {
-    await this.#requireLifeCycle('the run would have blocks', options);
     return await this.commands.execute(runSubject(run), { setBlock }, options, NO_RESULT);
   }
 
   async amend(amendment: Amendment, options: CommandOptions = {}): Promise<Amended> {
     const { run, stops = [] } = amendment;
-    const amend = await this.#amendment(amendment, options);
+    const amend = amendmentToWire(amendment);
     return await this.#planStations.around(run.line, stops, options, () => this.#amend(run, amend, options));
   }
 
@@ -400,32 +359,11 @@ export class Tickets implements TicketsApi {
   }
 
   async backdate(backdating: Backdating, options: CommandOptions = {}): Promise<Amended> {
-    return await this.#amend(backdating.run, await this.#backdating(backdating, options), options);
+    return await this.#amend(backdating.run, backdatingToWire(backdating), options);
   }
 
   async previewBackdate(backdating: Backdating, options: ReadCallOptions = {}): Promise<AmendmentPreview> {
-    return await this.#preview(backdating.run, await this.#backdating(backdating, options), options);
-  }
-
-  async #amendment(amendment: Amendment, options: CallOptions): Promise<pb.Amend.$Properties> {
-    const amend = { ...amendFrom(amendment), releaseBlocks: [...(amendment.releaseBlocks ?? [])] };
-    // An older node would ignore the blocks, and withdraw the tickets that need their seats.
-    if (amend.releaseBlocks.length > 0)
-      await this.placement.requireLevel(
-        LEVEL_OF.facts,
-        'the amendment releases blocks',
-        this.context.readDeadline(options),
-      );
-    return amend;
-  }
-
-  async #backdating(
-    { run: { line, train, date }, version, sinceMs }: Backdating,
-    options: CallOptions,
-  ): Promise<pb.Amend.$Properties> {
-    const amend = { run: { line, train, date }, backdatedVersion: version, ...sinceToWire(sinceMs) };
-    await this.#requireCorrections('the amendment would be backdated', options);
-    return amend;
+    return await this.#preview(backdating.run, backdatingToWire(backdating), options);
   }
 
   async suspendRun(
@@ -447,24 +385,21 @@ export class Tickets implements TicketsApi {
   async #suspend(run: RunKey, fields: pb.Suspend.$Properties, options: CommandOptions): Promise<Replayable> {
     const { line, train, date } = run;
     const suspend = { run: { line, train, date }, ...fields };
-    await this.#requireCorrections('the run would have a suspension', options);
     return await this.commands.execute(runSubject(run), { suspend }, options, NO_RESULT);
   }
 
   async seal({ line, train, date }: RunKey, options: CallOptions = {}): Promise<void> {
     const run = { line, train, date };
-    await this.#requireLifeCycle('the run would be sealed', options);
     await this.commands.execute(runSubject(run), { seal: { run } }, options, NO_RESULT);
   }
 
   async retire({ line, train, date }: RunKey, options: CallOptions = {}): Promise<void> {
     const run = { line, train, date };
-    await this.#requireLifeCycle('the run would be retired', options);
     await this.commands.execute(runSubject(run), { retire: { run } }, options, NO_RESULT);
   }
 
   async previewAmend(amendment: Amendment, options: ReadCallOptions = {}): Promise<AmendmentPreview> {
-    return await this.#preview(amendment.run, await this.#amendment(amendment, options), options);
+    return await this.#preview(amendment.run, amendmentToWire(amendment), options);
   }
 
   async previewCancelRun(
@@ -475,7 +410,6 @@ export class Tickets implements TicketsApi {
   }
 
   async #amend(run: RunKey, amend: pb.Amend.$Properties, options: CommandOptions): Promise<Amended> {
-    await this.#requireLifeCycle('the run would have an amendment', options);
     return await this.commands.execute(runSubject(run), { amend }, options, AMENDED);
   }
 
@@ -484,7 +418,6 @@ export class Tickets implements TicketsApi {
     amend: pb.Amend.$Properties,
     options: ReadCallOptions,
   ): Promise<AmendmentPreview> {
-    await this.#requireLifeCycle('the run would have an amendment', options);
     const { response } = await this.reads.at(
       runKey(run.line, run.train, run.date),
       options.read ?? 'linearizable',
@@ -494,15 +427,22 @@ export class Tickets implements TicketsApi {
     );
     return previewFrom(response);
   }
-
-  #requireCorrections(what: string, options: CallOptions): Promise<void> {
-    return this.placement.requireLevel(LEVEL_OF.corrections, what, this.context.readDeadline(options));
-  }
-
-  #requireLifeCycle(what: string, options: CallOptions): Promise<void> {
-    return this.placement.requireLevel(LEVEL_OF.lifeCycle, what, this.context.readDeadline(options));
-  }
 }
+
+const amendmentToWire = (amendment: Amendment): pb.Amend.$Properties => ({
+  ...amendFrom(amendment),
+  releaseBlocks: [...(amendment.releaseBlocks ?? [])],
+});
+
+const backdatingToWire = ({
+  run: { line, train, date },
+  version,
+  sinceMs,
+}: Backdating): pb.Amend.$Properties => ({
+  run: { line, train, date },
+  backdatedVersion: version,
+  ...sinceToWire(sinceMs),
+});
 
 const AMENDED: ResultMapping<Amended> = { result: ({ planVersion }) => ({ planVersion }) };
 const NO_RESULT: ResultMapping<Replayable> = { result: () => ({}) };

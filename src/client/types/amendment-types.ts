@@ -27,7 +27,7 @@ export interface AmendmentSummary {
   readonly reason: string;
   /** When the amendment was made, in milliseconds since the epoch. */
   readonly atMs: number;
-  /** When it took effect, in milliseconds since the epoch. Absent for an amendment from below cluster level 18. */
+  /** When it took effect, in milliseconds since the epoch. Absent for an amendment that was stored without it. */
   readonly sinceMs?: number;
   /** The indexes of the stops that it dropped. Absent if there are none. */
   readonly droppedStops?: readonly number[];

@@ -32,7 +32,7 @@ export interface OrderLink {
   readonly transferTimes?: { readonly beforeMs: number; readonly afterMs: number };
   /**
    * On the new order of a change, the id of its booking: the reference of the first leg, the dearest choice or the order that was changed
-   * first. Absent below cluster level 26.
+   * first.
    */
   readonly booking?: string;
   /** On the new order of a change, present if its tickets still have their one change, because the railway forced every change so far. */
@@ -81,7 +81,7 @@ export interface Waiting {
    * purchase, from lists of a run's orders and from the change feed, because it changes while the order does not.
    */
   readonly place?: number;
-  /** Present until the request is paid, from cluster level 26. Paid waiters go first. */
+  /** Present until the request is paid. Paid waiters go first. */
   readonly unpaid?: true;
   /** Present if this train was withdrawn or now leaves too soon. The order gets no seats, but holds the payment for the other choices. */
   readonly closed?: true;
@@ -111,11 +111,11 @@ export interface LinkResult {
   readonly amount: number;
   /** True if the other order does not exist. The amount then returns to this order, which refunds it. */
   readonly missing?: boolean;
-  /** Reports instead that the primary of this waiting choice is paid. Pass an `amount` of 0. It is ignored below cluster level 26. */
+  /** Reports instead that the primary of this waiting choice is paid. Pass an `amount` of 0. */
   readonly prepaid?: boolean;
   /** Like `prepaid`, reports that the forwarded money now pays for a train with this departure. This order is kept for 30 days after it. */
   readonly lastDepartureMs?: number;
-  /** True if the railway had withdrawn the tickets that this paid change was to replace. It is ignored below cluster level 28. */
+  /** True if the railway had withdrawn the tickets that this paid change was to replace. */
   readonly keepsChange?: boolean;
 }
 
@@ -135,7 +135,7 @@ export interface ReviewResult {
   readonly notifies?: boolean;
   /** Completes the order's task, if this is still its `reviewMs`. */
   readonly reviewMs?: number;
-  /** The shares of a change fee to refund from the old order, once for each passenger. It needs cluster level 28. */
+  /** The shares of a change fee to refund from the old order, once for each passenger. */
   readonly changeFees?: readonly ChangeFee[];
 }
 

@@ -18,8 +18,8 @@ export interface OrderMoney {
   /** The order's refund records: pending, completed and failed. */
   readonly debts: readonly RefundRecord[];
   /**
-   * The refund terms under which the order was sold. Absent if it was sold by an older order service, or before every node supported
-   * stored terms (cluster level 15). The order service's current rules then apply.
+   * The refund terms under which the order was sold. Absent if the order was stored without terms. The
+   * order service's current rules then apply.
    */
   readonly refundTerms?: RefundTerms;
 }
@@ -58,16 +58,13 @@ export interface RefundRecord {
   readonly failure?: string;
   /** How an operator settled a failed refund outside railkv, such as by a bank transfer. A refund with a note needs no further action. */
   readonly note?: string;
-  /** The passengers whose tickets ended with this refund. Absent for other refunds, and for those from below cluster level 26. */
+  /** The passengers whose tickets ended with this refund. Absent for other refunds, and for those that were stored without them. */
   readonly passengers?: readonly string[];
   /** The part of those passengers' fares that was kept. */
   readonly fee?: number;
   /** Why no fee applied: the `waiver` of the quote, `staff` or `withdrawn`. It is `none` if the usual terms applied, and absent if it is not known. A record with `change-fee` refunds the fee for an earlier change. */
   readonly waiver?: string;
 }
-
-/** @deprecated Use `RefundRecord`. */
-export type OrderDebt = RefundRecord;
 
 /** One entry of an order's change history. The n-th entry is revision n of the order. */
 export interface OrderChange {
@@ -90,9 +87,6 @@ export interface FailedNotification {
   /** Why delivery was given up. */
   readonly failure: string;
 }
-
-/** @deprecated Use `FailedNotification`. */
-export type Untold = FailedNotification;
 
 /**
  * The application's own reference and amount of an order whose payment it takes itself. railkv stores and reports them, and moves no

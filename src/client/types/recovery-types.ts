@@ -45,6 +45,3 @@ export interface RecoveryRequest {
     readonly remove?: boolean;
   }[];
 }
-
-/** @deprecated Use `RecoveryRequest`. */
-export type RecoveryOrder = RecoveryRequest;

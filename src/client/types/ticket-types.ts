@@ -101,7 +101,7 @@ export interface Offer {
   readonly delay?: JourneyDelay;
   /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
   readonly suspension?: Suspension;
-  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. It is stored from cluster level 29. */
+  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. */
   readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
   readonly lineName?: string;
@@ -294,11 +294,11 @@ export interface Order extends Replayable {
   readonly planVersion?: number;
   /** If an amendment of the run ended the order, the reason of that amendment. The order is then `cancelled` or `refunded`. */
   readonly withdrawn?: string;
-  /** If a correction cancelled the order, the reference of the order that took its place. It needs cluster level 29. */
+  /** If a correction cancelled the order, the reference of the order that took its place. */
   readonly correctedBy?: string;
   /**
    * Who sold the order: `agency:NAME`, `seller:NAME` or `operator:NAME`, `shop` for a visitor of the shop, or `direct` for a caller who
-   * bought for itself. Orders store it from cluster level 31. The calls of `staff` take an older order's agency from its buyer id.
+   * bought for itself. If an order was stored without it, the calls of `staff` take the agency from its buyer id.
    */
   readonly soldBy?: string;
   /** The departure and arrival times that applied when the order was bought. Present only if an amendment has changed one of them. */
@@ -307,7 +307,7 @@ export interface Order extends Replayable {
   readonly delay?: JourneyDelay;
   /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
   readonly suspension?: Suspension;
-  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. It is stored from cluster level 29. */
+  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. */
   readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
   readonly lineName?: string;
@@ -352,7 +352,7 @@ export interface StopTime {
    * times.
    */
   readonly timezone?: string;
-  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. It is stored from cluster level 29. */
+  /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. */
   readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
   readonly lineName?: string;
@@ -452,7 +452,7 @@ export interface RunDetail extends RunPlan {
   readonly amendments?: readonly AmendmentSummary[];
   /** Present if the run is cancelled. */
   readonly cancelled?: true;
-  /** For a cancelled run, the indexes of the stops that had no boarding or no alighting before. A node of 0.5 does not report them. */
+  /** For a cancelled run, the indexes of the stops that had no boarding or no alighting before. */
   readonly closedBefore?: Readonly<Record<'boarding' | 'alighting', readonly number[]>>;
   /** Present while the latest amendment is being applied to the run's orders, which takes about a second for 2,500 orders. */
   readonly adjusting?: true;
@@ -474,7 +474,7 @@ export interface RunDetail extends RunPlan {
 export interface RunSummary {
   /** The run: one train on one date of origin. */
   readonly run: RunKey;
-  /** The name that passengers see, if it is not `run.train`. A node older than 0.8 does not report it. */
+  /** The name that passengers see, if it is not `run.train`. */
   readonly trainName?: string;
   /** The name of the first stop. */
   readonly fromName: string;
@@ -494,10 +494,7 @@ export interface RunSummary {
   readonly toTimezone?: string;
   /** The number of intermediate stops at which boarding or alighting is not allowed. Absent if there are none. */
   readonly closedStops?: number;
-  /**
-   * The result of `planHash` for the present plan. Absent if the run was never amended and was published before all nodes supported plan
-   * hashes (cluster level 16).
-   */
+  /** The result of `planHash` for the present plan. Absent if the run was stored without a hash, and was never amended. */
   readonly planHash?: string;
   /** The result of `planHash` for the plan as it was published. Absent if the run has never been amended. */
   readonly publishedHash?: string;
@@ -564,7 +561,7 @@ export interface Line {
    * order service has checked whether they cover this line, for example because a fare file is invalid.
    */
   readonly fares?: 'recorded' | 'assumed';
-  /** The number of stations that are registered for the line. Only `tickets.lines` returns it, and older nodes do not. */
+  /** The number of stations that are registered for the line. Only `tickets.lines` returns it. */
   readonly stations?: number;
   /** True if `servedUntil` has passed for all the line's stations. Only `tickets.lines` returns it. */
   readonly withdrawn?: boolean;

@@ -206,7 +206,7 @@ describe('railkv doctor', () => {
     expect(ran.code).toBe(EXIT.attention);
     expect(ran.stdout).toContain('no group holds line huning');
     expect(ran.stdout).toContain('next: ');
-    const json = await runWith(['doctor', '--again', '0', '-o', 'json'], apisOf({ lines: ['huning'] }));
+    const json = await runWith(['doctor', '--recheck', '0', '-o', 'json'], apisOf({ lines: ['huning'] }));
     expect(JSON.parse(json.stdout)).toMatchObject({ findings: [{ kind: 'range-hole' }] });
   });
 });

@@ -17,6 +17,15 @@ export interface Break {
   readonly surface?: readonly string[];
 }
 
+/** Returns the lines that the check of the public surface prints for changes in one group of the SDK's calls. */
+const ofCalls = (group: string, type: string, changes: readonly string[]): string[] =>
+  [`connect > result > Promise[0] > ${group}`, `type ${type}`].flatMap((api) =>
+    changes.map((change) => `railkv/client ${api} > ${change}`),
+  );
+const removed = (names: readonly string[]): string[] => names.map((name) => `${name} was removed`);
+const removedTypes = (names: string): string[] =>
+  removed(names.split(' ').map((name) => `railkv/client type ${name}`));
+
 export const BREAKS = {
   'lines-with-fares': {
     title: 'A line with fares sells nothing without a price, in every sales mode.',
@@ -181,14 +190,16 @@ export const BREAKS = {
     gain: 'In an outage, `kv.get` returned an overwritten value, and `tickets.order` showed a refunded order as sold. The field `fallback` and its type `KvRead` are gone.',
     step: "Before you upgrade the SDK or the command, pass `read: 'session'` or `--read stale` to each read that must work in an outage and can use older data. A raw gRPC read needs its message `read` for that.",
     surface: [
-      ...['connect > result > Promise[0] > kv', 'type KvApi'].flatMap((api) =>
-        [
-          'get > result > Promise[0]',
-          'scan > result > AsyncIterable[0]',
-          'watch > result > AsyncIterable[0] > changes > ReadonlyArray[0]',
-        ].map((result) => `railkv/client ${api} > ${result} > fallback was removed`),
+      ...ofCalls(
+        'kv',
+        'KvApi',
+        removed([
+          'get > result > Promise[0] > fallback',
+          'scan > result > AsyncIterable[0] > fallback',
+          'watch > result > AsyncIterable[0] > changes > ReadonlyArray[0] > fallback',
+        ]),
       ),
-      'railkv/client type KvRead was removed',
+      ...removedTypes('KvRead'),
       // Both commands still exit with 4 in an outage. The check found that code in the source of their fallback.
       'railkv kv get > exit 4 was removed',
       'railkv kv scan > exit 4 was removed',
@@ -304,6 +315,34 @@ export const BREAKS = {
       'A file without a byte order mark is read as UTF-8 unless its encoding is named, and a UTF-8 file is refused if another encoding is named.',
     gain: 'No guess decides how a station, a fare or a message is spelled.',
     step: 'Before the upgrade, save each file that `railkv doctor` names as UTF-8, including its comments, and check other feeds with `railkv timetable import --dry-run`. Or name the encoding of a file or folder, as in `RAILKV_ENCODING=cluster.yaml=gbk,fares=gbk`. Remove `--encoding` from the commands for a UTF-8 feed, and give `railkv start` `--encoding utf-8` once. A secret of random bytes keeps its value if you convert it with `node -e \'process.stdout.write(fs.readFileSync(0, "utf8"))\' < OLD > NEW`.',
+  },
+  aliases: {
+    title: 'The aliases and deprecated names of the SDK and the CLI are gone.',
+    gain: 'Each call, option and type has one name.',
+    step: 'Replace each name as the table under Removed names in the changelog says. The replacements work with 0.9 too, and cluster files need no change.',
+    surface: [
+      ...ofCalls('ledger', 'LedgerApi', removed(['moneyBack', 'told', 'follow', 'owed'])),
+      ...ofCalls('payments', 'PaymentsApi', removed(['payBackAgain', 'reconcile > argument 1 > onlyLook'])),
+      ...removedTypes('Following FollowOptions MoneyBack MoneyRefund NodePicture OrderDebt'),
+      ...removedTypes('OwedFigures OwedKind OwedList OwedOptions OwedOrder PaidMoney'),
+      ...removedTypes('PaymentWay Reconciled RecoveryOrder ToldResult Untold'),
+      ...removed([
+        'railkv doctor > --again',
+        'railkv payments reconcile > --only-look',
+        'railkv payments sandbox > --trouble',
+      ]),
+      'railkv sales > argument 1 lost the value told',
+    ],
+  },
+  'notify-mode': {
+    title: 'The SDK and JSON output return the sales mode `notify` under that name, instead of `told`.',
+    gain: 'A script could not compare the mode that it had set with the one that it read.',
+    step: 'Before you upgrade the SDK or the command, make each program that compares `sales` with `told` accept `notify` too.',
+    surface: [
+      'railkv/client connect > result > Promise[0] > cluster > describe > result > Promise[0] > sales lost the value told',
+      'railkv/client type Cluster > sales lost the value told',
+      'railkv/client type SalesMode lost the value told',
+    ],
   },
 } as const satisfies Record<string, Break>;
 

@@ -25,7 +25,7 @@ const CUT_AGAIN_MS = 250;
 
 export interface SavedFiles {
   readonly manifest: Manifest;
-  /** Why there is no consistent cut, although the cluster supports one. */
+  /** Why there is no consistent cut. */
   readonly whyInexact?: string;
 }
 
@@ -43,11 +43,7 @@ export async function saveAtCut(job: SaveJob, cluster: Cluster, directory: strin
     ...(job.usesTls?.() && { usesTls: true }),
   });
   const tail = new LogTail(client, { clock: job.clock, log: silentLogger }, { snapshot: randomUUID() });
-  const pins = await tail.begin().catch((error: unknown) => {
-    if (!(error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD')) throw error;
-  });
-  if (!pins)
-    return { manifest: manifestOf(await saveGroups(job, client, new Map(), groupFilesIn(directory))) };
+  const pins = await tail.begin();
   const scratch = join(directory, SCRATCH_FOLDER);
   try {
     const logs = new LogFiles(scratch);

@@ -1,12 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import {
-  DEFAULT_LIMITS,
-  formatLimit,
-  LIMIT_ALIASES,
-  LIMIT_NAMES,
-  LIMITS,
-} from '../../server/config/limits.js';
+import { DEFAULT_LIMITS, formatLimit, LIMIT_NAMES, LIMITS } from '../../server/config/limits.js';
 import { parseClusterConfig } from './cluster-config.js';
 import { ConfigError } from './config-error.js';
 
@@ -189,19 +183,19 @@ describe('cluster.yaml', () => {
   });
 });
 
-describe('a limit with two names', () => {
+describe('a limit that was renamed', () => {
   const limitsOf = (limits: string) =>
     parseClusterConfig(yaml({ top: `limits: { ${limits} }` }), 'cluster.yaml').limits;
 
   it('can be set by either name', () => {
-    const expected = { ...DEFAULT_LIMITS, checkpointsAtOnce: 5, answers: 1024 };
+    const expected = { ...DEFAULT_LIMITS, concurrentCheckpoints: 5, responseCache: 1024 };
     expect(limitsOf('concurrentCheckpoints: 5, responseCache: 1KiB')).toEqual(expected);
     expect(limitsOf('checkpointsAtOnce: 5, answers: 1KiB')).toEqual(expected);
   });
 
   it('cannot be set by both', () => {
     expect(() => limitsOf('responseCache: 1KiB, answers: 2KiB')).toThrow(
-      /limits.answers: is an alias of responseCache/,
+      /limits.answers: is not a key that railkv knows/,
     );
   });
 });
@@ -211,8 +205,7 @@ describe('docs/configuration.md', () => {
 
   it.each(LIMIT_NAMES)('lists the default and bounds of limits.%s', (name) => {
     const row = LIMITS[name];
-    const documented = Object.entries(LIMIT_ALIASES).find(([, key]) => key === name)?.[0] ?? name;
-    const said = text.split('\n').find((line) => new RegExp(`^\\| \`${documented}\` +\\|`).test(line));
+    const said = text.split('\n').find((line) => new RegExp(`^\\| \`${name}\` +\\|`).test(line));
     const [, , byDefault, allowed] = said?.split('|').map((cell) => cell.trim()) ?? [];
     expect(byDefault).toBe(formatLimit(row, row.default));
     expect(allowed).toBe(`${formatLimit(row, row.min)} to ${formatLimit(row, row.max)}`);

@@ -1,14 +1,14 @@
 /** The schema of cluster.yaml, which validates each value separately. `cross-checks.ts` validates the relations between keys. */
 
 import { z } from 'zod';
-import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
+import { SALES_MODES } from '../../proto/placement-names.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import { brandSchema } from '../../railway/config/brand-section.js';
 import { servicesSchema } from '../../railway/config/services-section.js';
 import { webSchema } from '../../railway/config/web-section.js';
 import { TRUSTED_AGENCIES_MAX } from '../../rules/orders/sellers.js';
 import { address, file, limit } from '../../server/config/field-schemas.js';
-import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from '../../server/config/limits.js';
+import { LIMIT_NAMES, LIMITS, type LimitName } from '../../server/config/limits.js';
 import { LOG_LEVELS } from '../../server/config/store-config.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
 import { backupSchema } from './backup-section.js';
@@ -56,33 +56,11 @@ const nodeSchema = z.strictObject({
   placement: z.boolean('must be true or false').optional(),
 });
 
-type LimitAlias = keyof typeof LIMIT_ALIASES;
-const ALIASES = Object.entries(LIMIT_ALIASES) as [LimitAlias, LimitName][];
-
-const limitsSchema = z
-  .strictObject(
-    Object.fromEntries([
-      ...LIMIT_NAMES.map((key) => [key, limit(LIMITS[key])]),
-      ...ALIASES.map(([alias, key]) => [alias, limit(LIMITS[key])]),
-    ]) as {
-      [key in LimitName | LimitAlias]: ReturnType<typeof limit>;
-    },
-  )
-  .transform((limits, context): { [key in LimitName]?: number | undefined } => {
-    for (const [alias, key] of ALIASES) {
-      const value = limits[alias];
-      if (value === undefined) continue;
-      if (limits[key] !== undefined)
-        context.addIssue({
-          code: 'custom',
-          path: [key],
-          message: `is an alias of ${alias}: set only one of them`,
-        });
-      limits[key] = value;
-      delete limits[alias];
-    }
-    return limits;
-  });
+const limitsSchema = z.strictObject(
+  Object.fromEntries(LIMIT_NAMES.map((key) => [key, limit(LIMITS[key])])) as {
+    [key in LimitName]: ReturnType<typeof limit>;
+  },
+);
 
 const AGENCY_NAME = 'must be the name of an agency: 1 to 64 printable ASCII characters without spaces';
 
@@ -91,10 +69,7 @@ export const clusterSchema = z.strictObject({
     name: name('the name of the cluster'),
     replicas: whole(1, REPLICAS_MAX).default(3),
     ackQuorum: whole(1, 9).optional(),
-    sales: z
-      .enum(SALES_MODE_INPUTS, 'must be one of open, notify, paid')
-      .default('open')
-      .transform(salesModeOf),
+    sales: z.enum(SALES_MODES, 'must be one of open, notify, paid').default('open'),
     trustedAgencies: z
       .array(
         z.string(AGENCY_NAME).regex(CALLER_SHAPE, AGENCY_NAME),

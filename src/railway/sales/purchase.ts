@@ -7,7 +7,6 @@ import {
   type BuyRequest,
   type CallOptions,
   type CommandOptions,
-  formatOrderReference,
   type Line,
   type NoPriceOption,
   type Order,
@@ -20,21 +19,11 @@ import {
 } from '../../client/index.js';
 import { parsePass } from '../../rules/orders/room-pass.js';
 import { hasReason } from './public-error.js';
-import { sum } from './rules/refund-quote.js';
 
 export type Purchase = BuyRequest & PlaceOptions & { readonly offer: Trip };
 
 /** A sale was refused because its line has fares and its price is unavailable. Staff can repeat it with `noPrice`. */
 export class PriceRequired extends RailkvError {}
-
-/**
- * Places an order at the order service.
- * @throws RailkvError with the reasons of `orders.place`.
- */
-export async function placeOrder(railkv: RailkvClient, purchase: Purchase): Promise<PlacedOrder> {
-  if (purchase.price === 0) await checkFree(railkv, purchase);
-  return await railkv.orders.place(purchase);
-}
 
 /**
  * Calls `place`, unless the line sells without a price.
@@ -61,7 +50,7 @@ export async function placeIfPriced(
   } catch (error) {
     if (!hasReason(error, 'NO_FARE')) throw error;
     // Two sources say whether the line has fares. For a new line, the order service knows it before the cluster's record is
-    // updated. An older service does not report `lineHasFares`, so the record is read too.
+    // updated. The record still counts if the service has lost the line's fares.
     const { lineHasFares } = error.metadata;
     const fares = await faresOfLine(railkv, line, call);
     const hasFares =
@@ -106,29 +95,4 @@ export function passesByRoom(passes: readonly string[]): Record<string, string> 
 /** Reads the cluster's record of whether a line has fares. It needs no order service, and every role may read it. */
 async function faresOfLine(railkv: RailkvClient, line: string, call: CallOptions): Promise<Line['fares']> {
   return (await railkv.tickets.lines(call)).find((each) => each.line === line)?.fares;
-}
-
-/**
- * Checks that an order at the price 0 is free, because an order service of release 0.3 or older reads 0 as "any price". The retry of
- * an existing order passes, because it must get that order even if the fares have changed since.
- * @throws RailkvError PRICE_CHANGED
- */
-async function checkFree({ orders }: RailkvClient, purchase: Purchase): Promise<void> {
-  const { offer, key, buyer } = purchase;
-  const [fares] = await orders.fares([offer]);
-  const fare = fares?.classes.find((each) => each.class === purchase.class);
-  if (fares === undefined || fare === undefined) return; // The order service rejects the order with the exact reason.
-  const kinds = purchase.passengers.map((each) => (typeof each === 'string' ? undefined : each.kind));
-  const total = sum(
-    kinds.map((kind) => fare.reduced?.find((each) => each.kind === kind)?.amount ?? fare.amount),
-  );
-  if (total === 0) return;
-  const notFree = new RailkvError('PRICE_CHANGED', 'the order is not free: nothing was ordered', {
-    metadata: { price: String(total), currency: fares.currency },
-  });
-  if (key === undefined) throw notFree;
-  const reference = formatOrderReference({ ...offer.run, orderId: key });
-  await orders.get(reference, { ...(buyer && { buyer }), skipProvider: true }).catch((error: unknown) => {
-    throw hasReason(error, 'ORDER_NOT_FOUND') ? notFree : error;
-  });
 }

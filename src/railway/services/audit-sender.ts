@@ -74,7 +74,7 @@ export class AuditSender {
       if (this.#failures < ATTEMPTS_MAX) return;
       this.#log.warn(
         { error: describe(error) },
-        'no node takes audit records: check that the nodes run release 0.8 or later',
+        'no node takes audit records: check the nodes with railkv status',
       );
       this.#failures = 0;
       this.#giveUp(this.#queue.splice(0));

@@ -45,7 +45,7 @@ export async function auditOrders(
     const key = { line: line ?? '', train: train ?? '', date: date ?? '' };
     for (const order of run.orders) orders.set(formatOrderReference({ ...key, orderId: order.id }), order);
   }
-  const { waiting, givenUp } = await railkv.ledger.owed({ timeoutMs: 30_000 });
+  const { waiting, givenUp } = await railkv.ledger.listOutbox({ timeoutMs: 30_000 });
   const call = { timeoutMs: 120_000, read: 'linearizable' } as const;
   const [fromMs, untilMs] = [Date.now() - 86_400_000, Date.now() + 60_000];
   const reports = withReports && {

@@ -31,7 +31,7 @@ export async function untilNothingIsPending(stage: Stage): Promise<void> {
   const endMs = Date.now() + SETTLE_MS_MAX;
   let sayMs = Date.now() + SAY_MS;
   for (let quiet = 0; quiet < 3; await sleep(500)) {
-    const owed = await stage.cluster.railkv.ledger.owed({ limit: 3 }).catch(() => undefined);
+    const owed = await stage.cluster.railkv.ledger.listOutbox({ limit: 3 }).catch(() => undefined);
     quiet = owed?.waiting === 0 && owed.unanswered === undefined ? quiet + 1 : 0;
     const pending = `${owed?.waiting ?? 'some'} orders have pending tasks`;
     if (Date.now() > endMs)
@@ -55,7 +55,7 @@ function reconcile({ cluster }: Stage): Promise<number> {
 /** @returns the number of refunds that had failed */
 async function retryRefunds(stage: Stage): Promise<number> {
   const { ledger, payments } = stage.cluster.railkv;
-  const { orders } = await ledger.owed({ kinds: ['money'], givenUp: true, limit: 1_000 });
+  const { orders } = await ledger.listOutbox({ kinds: ['money'], givenUp: true, limit: 1_000 });
   for (const { order, buyer } of orders)
     await payments.retryRefunds(order.reference, { buyer, notPaid: true }).catch((error: unknown) => {
       if (!(error instanceof RailkvError)) throw error; // The bank injects faults, and the next round retries this refund.

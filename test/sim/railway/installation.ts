@@ -172,7 +172,7 @@ export class Installation {
     const endMs = this.nowMs + SETTLED_WITHIN_MS;
     for (let pauseMs = 200; ; pauseMs *= 2) {
       await this.driver.sleep(Math.min(pauseMs, 10_000));
-      const { waiting, orders } = await this.railkv.ledger.owed({ limit: 1 });
+      const { waiting, orders } = await this.railkv.ledger.listOutbox({ limit: 1 });
       if (waiting === 0) return;
       ensure(
         this.nowMs < endMs,

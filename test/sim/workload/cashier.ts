@@ -128,7 +128,7 @@ export class Cashier {
       const debt = order.money?.debts.find(({ state }) => state === 'owed');
       if (debt !== undefined) {
         const back = { debt: debt.number, refund: `r${debt.number}` };
-        await this.#say(sold, () => ledger.moneyBack(reference, back, OPTIONS));
+        await this.#say(sold, () => ledger.recordRefund(reference, back, OPTIONS));
       } else if (sold.pays) await this.#pay(client, sold, 'p1');
       else await this.#say(sold, () => ledger.unpaid(reference, 'p1', OPTIONS));
       order = await look();

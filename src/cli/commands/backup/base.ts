@@ -19,7 +19,7 @@ export async function requestBase(invocation: Invocation): Promise<Result> {
   await causeOfLag(invocation);
   await kv.put(BASE_REQUEST_KEY, randomUUID(), call);
   invocation.note(
-    'waiting for railkv backup run to save the base, which goes on if you interrupt this command; a process of version 0.5 ignores the request\n',
+    'waiting for railkv backup run to save the base, which goes on if you interrupt this command\n',
   );
   for (let polls = 1, shown = ''; ; polls += 1) {
     await sleep(POLL_MS);

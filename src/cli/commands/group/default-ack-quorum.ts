@@ -1,6 +1,6 @@
 /**
  * The part of `railkv group set-ack-quorum --all` that changes the ack quorum of new groups. It never fails the command, because
- * the existing groups must remain changeable in an older cluster, and while group 0 has no leader.
+ * the existing groups must remain changeable while group 0 has no leader.
  */
 import { RailkvError } from '../../../client/index.js';
 import { replicationOf } from '../../../health/replication.js';
@@ -26,8 +26,8 @@ export async function setDefaultAckQuorum(
   const call = { timeoutMs: Math.min(TIMEOUT_MS, invocation.call.timeoutMs ?? TIMEOUT_MS) };
   let held: number | null = null;
   try {
-    held = replicationOf(await operations.nodes(call))?.defaults.ackQuorum ?? null;
-    if (held !== null && (held === ackQuorum || (onlyRaise && held > ackQuorum)))
+    held = replicationOf(await operations.nodes(call)).defaults.ackQuorum;
+    if (held === ackQuorum || (onlyRaise && held > ackQuorum))
       return { ackQuorum: held, changed: false, text: `new groups keep ack quorum ${held}` };
     await operations.setReplication({ ackQuorum }, { ...call, dryRun: dryRun === true });
     const change = `get ack quorum ${ackQuorum} instead of ${held}`;

@@ -40,7 +40,7 @@ export async function askIntent(
 
 type Intent = ReturnType<typeof intentOf>;
 
-/** An older cluster records only the wanted number of voters, and keeps the ack quorum that a group has. */
+/** A group that was stored without an intent has only a wanted number of voters, and keeps its ack quorum. */
 function intentOf(group: number, explained: Explained, nowMs: number, timezone: string) {
   const { intent, keptAckQuorum, ackQuorum } = explained.group ?? {};
   const pinnedUntilMs = intent?.pinnedUntilMs ?? 0;

@@ -112,12 +112,12 @@ describe('railkv payments reconcile', () => {
   });
 
   it('shows the planned repairs on a terminal, and applies them only after confirmation', async () => {
-    const asked: { readonly onlyLook?: boolean }[] = [];
+    const asked: { readonly dryRun?: boolean }[] = [];
     const payments: Partial<PaymentsApi> = {
       async *reconcile(options = {}) {
         asked.push(options);
-        const remedy = options.onlyLook === true && { remedy: 'the money goes back' };
-        yield { compared: 1, differences: [{ ...difference, mended: !options.onlyLook, ...remedy }] };
+        const remedy = options.dryRun === true && { remedy: 'the money goes back' };
+        yield { compared: 1, differences: [{ ...difference, mended: !options.dryRun, ...remedy }] };
       },
     };
     const run = async (answer: string, ...more: string[]) => {
@@ -129,7 +129,7 @@ describe('railkv payments reconcile', () => {
         { payments, cluster },
         terminal,
       );
-      return { code, stderr, looks: asked.map(({ onlyLook }) => onlyLook) };
+      return { code, stderr, looks: asked.map(({ dryRun }) => dryRun) };
     };
     const refused = await run('n');
     expect(refused).toMatchObject({ code: EXIT.refused, looks: [true] });
@@ -138,8 +138,7 @@ describe('railkv payments reconcile', () => {
     );
     expect(await run('y')).toMatchObject({ code: EXIT.ok, looks: [true, false] });
     expect(await run('n', '--yes')).toMatchObject({ code: EXIT.ok, looks: [false] });
-    for (const flag of ['--dry-run', '--only-look'])
-      expect(await run('y', flag)).toMatchObject({ code: EXIT.attention, looks: [true] });
+    expect(await run('y', '--dry-run')).toMatchObject({ code: EXIT.attention, looks: [true] });
   });
 
   it('names an unreconciled restore as the cause of exit code 5, although all payments match', async () => {
@@ -163,7 +162,7 @@ describe('railkv payments reconcile', () => {
     expect([ran.code, ran.stderr, asked]).toEqual([
       EXIT.usage,
       expect.stringContaining('no archive file'),
-      [{ sinceMs: 0, onlyLook: true }],
+      [{ sinceMs: 0, dryRun: true }],
     ]);
   });
 
@@ -179,8 +178,8 @@ describe('railkv payments reconcile', () => {
     const asked: unknown[] = [];
     const ran = await runWith(['payments', 'reconcile', '--last', '48h'], found(true, asked));
     expect(ran).toMatchObject({ code: EXIT.ok, stderr: '40 payments compared: 1 repaired, 0 left\n' });
-    expect(asked).toEqual([{ sinceMs: now - 48 * 3_600_000, onlyLook: false }]);
-    const left = await runWith(['payments', 'reconcile', '--only-look', '-o', 'json'], found(false));
+    expect(asked).toEqual([{ sinceMs: now - 48 * 3_600_000, dryRun: false }]);
+    const left = await runWith(['payments', 'reconcile', '--dry-run', '-o', 'json'], found(false));
     expect(left.code).toBe(EXIT.attention);
     expect(JSON.parse(left.stdout)).toEqual({
       compared: 40,

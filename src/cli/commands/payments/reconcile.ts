@@ -18,7 +18,7 @@ import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { aliasOption, clusterOptions, type OptionsOf } from '../../options.js';
+import { clusterOptions, type OptionsOf } from '../../options.js';
 import { renderTable } from '../../output/table.js';
 import { checkRedundancy, SINGLE_COPY_HELP } from './single-copy.js';
 
@@ -32,7 +32,7 @@ nothing while the former cluster may be running, and it is safe to repeat. docs/
 After a recovery, it likewise reaches back to the first sale that may be lost, and the recovered groups then sell again.`;
 
 const UNNOTICED =
-  'the payment service has not noticed that recovery: upgrade the services if they are older than 0.9, and repeat the command; to sell before that: railkv payments resume-sales --reason TEXT';
+  'the payment service has not noticed that recovery: repeat the command; to sell before that: railkv payments resume-sales --reason TEXT';
 
 const PROGRESS_EVERY_MS = 2_000;
 
@@ -58,7 +58,7 @@ export function addReconcile(parent: Command, cli: Cli) {
       'after a restore or a recovery: declare that nothing was archived in the lost period',
     )
     .option('--single-copy', SINGLE_COPY_HELP);
-  const command = clusterOptions(aliasOption(own, '--only-look', '--dry-run'));
+  const command = clusterOptions(own);
   addExamples(
     command,
     ['railkv payments reconcile --dry-run', 'railkv payments reconcile --last 48h'],
@@ -73,18 +73,18 @@ export function addReconcile(parent: Command, cli: Cli) {
 }
 
 async function reconcile(
-  { last, dryRun, yes, formerGone, archive, singleCopy }: OptionsOf<typeof addReconcile>,
+  { last, dryRun: isDry, yes, formerGone, archive, singleCopy }: OptionsOf<typeof addReconcile>,
   invocation: Invocation,
 ): Promise<Result> {
-  const onlyLook = dryRun === true;
-  if (!onlyLook && singleCopy !== true) await checkRedundancy(invocation);
+  const dryRun = isDry === true;
+  if (!dryRun && singleCopy !== true) await checkRedundancy(invocation);
   const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseDurationFlag(last);
   const archived =
     archive === false ? { archivedRuns: [] } : archive && (await searchArchive(archive, sinceMs, invocation));
   const options = { sinceMs, ...(formerGone && { formerGone }), ...archived };
-  if (onlyLook || yes === true || !invocation.terminal.inIsTty || invocation.json)
-    return await shown(await compare({ ...options, onlyLook }, invocation), onlyLook, invocation);
-  const { differences, restore, recovery } = await compare({ ...options, onlyLook: true }, invocation);
+  if (dryRun || yes === true || !invocation.terminal.inIsTty || invocation.json)
+    return await shown(await compare({ ...options, dryRun }, invocation), dryRun, invocation);
+  const { differences, restore, recovery } = await compare({ ...options, dryRun: true }, invocation);
   const repairable = differences.filter(({ remedy }) => remedy !== undefined).length;
   const takeover = restore ? `, and this cluster takes over the payments of ${restore.from}` : '';
   const resumption = recovery
@@ -96,7 +96,7 @@ async function reconcile(
       `${tableOf(differences, invocation)}${plural(repairable, 'difference')} can be repaired${takeover}${resumption}`,
     );
   // The second pass also runs if nothing can be repaired, because it stores which differences are open.
-  return await shown(await compare({ ...options, onlyLook: false }, invocation), false, invocation);
+  return await shown(await compare({ ...options, dryRun: false }, invocation), false, invocation);
 }
 
 /** Looks in the archive for the orders that may have been archived in the lost period. */
@@ -107,7 +107,7 @@ async function searchArchive(
 ): Promise<Pick<ReconcileOptions, 'archivedRuns' | 'archivedShares'>> {
   const next = 'pass the folder that railkv archive writes to, or --no-archive if nothing was archived';
   if (!existsSync(directory)) throw new UsageError(`the archive ${directory} does not exist`, next);
-  const { differences, lostSinceMs } = await compare({ sinceMs, onlyLook: true }, invocation);
+  const { differences, lostSinceMs } = await compare({ sinceMs, dryRun: true }, invocation);
   const doubts = differences.filter(({ mayBeArchived }) => mayBeArchived);
   // A wrong folder, or the mount point of a missing disk, would make every archived order look lost.
   if (doubts.length > 0 && !(await hasArchiveFiles(directory)))
@@ -169,9 +169,9 @@ function tableOf(differences: readonly PaymentDifference[], { colours }: Invocat
   );
 }
 
-async function shown(found: Found, onlyLook: boolean, invocation: Invocation): Promise<Result> {
+async function shown(found: Found, dryRun: boolean, invocation: Invocation): Promise<Result> {
   const { payments, differences, restore, recovery } = found;
-  // The nodes are asked, because a payment service of release 0.8 neither ends nor reports the stop after a recovery.
+  // The nodes are asked, because they store the stops, and the payment service may not have noticed a recovery yet.
   const { losses } = await surveyLosses(await invocation.client()).catch((error: unknown) => {
     // The list of refunds must still be printed.
     if (!(error instanceof RailkvError)) throw error;
@@ -185,7 +185,7 @@ async function shown(found: Found, onlyLook: boolean, invocation: Invocation): P
   const isUnnoticed = unreconciledGroups.length > 0 && recovery?.reconciled !== false;
   const left = differences.filter(({ mended }) => !mended).length;
   const unreachable = differences.filter((each) => each.unreachable);
-  const next = isUnnoticed ? UNNOTICED : nextOf(found, onlyLook);
+  const next = isUnnoticed ? UNNOTICED : nextOf(found, dryRun);
   return {
     human: [
       tableOf(differences, invocation),
@@ -218,12 +218,12 @@ async function shown(found: Found, onlyLook: boolean, invocation: Invocation): P
   };
 }
 
-function nextOf({ differences, restore, recovery }: Found, onlyLook: boolean): string | undefined {
+function nextOf({ differences, restore, recovery }: Found, dryRun: boolean): string | undefined {
   if (differences.some(({ mayBeArchived }) => mayBeArchived))
     return `railkv payments reconcile --archive DIR with the ${restore || !recovery ? 'former ' : ''}cluster's archive, or --no-archive if it has none`;
-  if (onlyLook && differences.some(({ remedy }) => remedy !== undefined))
+  if (dryRun && differences.some(({ remedy }) => remedy !== undefined))
     return 'apply the repairs: railkv payments reconcile';
-  if (onlyLook)
+  if (dryRun)
     return restore || recovery ? 'complete the reconciliation: railkv payments reconcile' : undefined;
   if (restore?.reconciled === false)
     return 'some payments could not be compared, so the restore is not reconciled: remove the cause, and repeat the command';

@@ -23,7 +23,7 @@ interface Resumed {
 }
 
 /**
- * Ends the stops at the nodes whatever a payment service has done, because an older one does not know those of recoveries.
+ * Ends the stops at the nodes whatever a payment service has done, because it may not have noticed a recovery yet.
  */
 async function resumeSales(reason: string, singleCopy: boolean, invocation: Invocation): Promise<Resumed> {
   const { client, call, terminal } = invocation;

@@ -14,7 +14,7 @@ import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { aliasOption, type OptionsOf, outputOption, parseCount } from '../../options.js';
+import { type OptionsOf, outputOption, parseCount } from '../../options.js';
 import { renderJson } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
 
@@ -38,7 +38,7 @@ export function addSandbox(payments: Command, cli: Cli) {
     )
     .option('--fault-rate <percent>', 'the percentage of API calls, good cards and webhooks that fail', '0')
     .option('--seed <number>', 'random seed of the injected faults', '1');
-  const command = outputOption(aliasOption(own, '--trouble', '--fault-rate'));
+  const command = outputOption(own);
   addExamples(
     command,
     ['railkv payments sandbox', 'railkv payments sandbox --fault-rate 20 --seed 7'],

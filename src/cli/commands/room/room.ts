@@ -2,7 +2,6 @@
 import type { Command } from '@commander-js/extra-typings';
 import { RailkvError, type Room, type RoomSettings } from '../../../client/index.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import { hasAddedRun, plannedEndOf, ROOM_RATE_DEFAULT } from '../../../rules/orders/rooms.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
@@ -67,7 +66,7 @@ export function addRoom(parent: Command, cli: Cli): void {
     command.action((id) =>
       cli.run(command, 'changes', async (invocation) => {
         const changed = await (await invocation.client()).rooms[change](id, invocation.call);
-        return report(`waiting room ${id} ${state}`, changed, invocation, pauseWarnings(changed));
+        return report(`waiting room ${id} ${state}`, changed, invocation, []);
       }),
     );
   }
@@ -308,13 +307,6 @@ const report = (
   aside: warnings.map((text) => `warning: ${text}\n`).join(''),
   json: { ...roomJson(room, invocation), warnings },
 });
-
-const pauseWarnings = ({ paused, plannedEndsMs }: RoomSettings): string[] =>
-  paused && plannedEndsMs === undefined
-    ? [
-        `below cluster level ${LEVEL_OF.roomTimes} a paused room still ends at its time, and its trains are then sold without a pass`,
-      ]
-    : [];
 
 /** Returns the rooms with their queues, or only their settings if no order service is running. */
 async function readRooms(invocation: Invocation): Promise<readonly (Room | RoomSettings)[]> {

@@ -93,7 +93,7 @@ function amendRun(values: OptionsOf<typeof addAmend>, invocation: Invocation): P
       const repeats = detail.amendments?.findLast(({ droppedStops }) =>
         droppedStops?.some((at) => drops.includes(at)),
       );
-      // An older node does not report what its amendments dropped. Backdating the latest one then fails with a clear error.
+      // An amendment may have been stored without the stops that it dropped. Backdating the latest one then fails with a clear error.
       const isUnknown =
         drops.length > 0 && detail.amendments?.every((each) => !each.sinceMs && !each.droppedStops);
       const version = repeats?.version ?? (isUnknown ? detail.planVersion : undefined);

@@ -89,7 +89,7 @@ export async function orderOfAnyBuyer(
   if (!mayBeAnothers && !hasReason(failure, 'PERMISSION_DENIED')) throw failure;
   return await orderOfReference(reference, buyer === undefined ? {} : { buyer }, invocation).catch(
     (error: unknown) => {
-      throw hasReason(error, 'PERMISSION_DENIED') || hasReason(error, 'VERSION_TOO_OLD') ? failure : error;
+      throw hasReason(error, 'PERMISSION_DENIED') ? failure : error;
     },
   );
 }

@@ -70,7 +70,6 @@ function describe(
     delays,
     waiting,
     applied,
-    notSuspended,
     heldDays,
     heldByRestore = [],
     undecided,
@@ -84,12 +83,6 @@ function describe(
   return [
     `${plural(updates, 'trip update')}, ${unmatched} without a run${ignoredStops > 0 ? `, ${plural(ignoredStops, 'stop update')} ignored` : ''}; ${plural(delays, 'run')} with new delays; ${waiting} waiting to be cancelled or to lose stops`,
     ...applied.map(({ run, change }) => `${nameOf(run)}: ${change}`),
-    ...notSuspended
-      .slice(0, 1)
-      .map(
-        ({ message }) =>
-          `still on sale although the feed cancels them: ${named(notSuspended.map(({ run }) => run))}, because ${message}. Their passengers are refunded 30 minutes after the last arrival if this process keeps running and the feed cancels them until then. To act now, use railkv sale close or railkv run cancel`,
-      ),
     ...heldDays.map(({ date, lost, published, runs }) => {
       const why = amends
         ? `${lost} of ${published} runs on ${date} is more than ${100 * CANCELLED_SHARE_MAX} %`

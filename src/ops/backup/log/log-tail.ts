@@ -65,7 +65,7 @@ export class LogTail {
 
   /**
    * Pins the logs, and returns the committed positions of all groups.
-   * @throws RailkvError VERSION_TOO_OLD, or NO_LEADER if a group has no reachable replica
+   * @throws RailkvError NO_LEADER if a group has no reachable replica
    */
   async begin(): Promise<Positions> {
     const { clock } = this.env;

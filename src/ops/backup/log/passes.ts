@@ -5,12 +5,6 @@ import { Pass, whyUnconfirmed } from './cut.js';
 
 const MARK_TIMEOUT_MS = 2_000;
 
-const tooOld = (node: string): RailkvError =>
-  new RailkvError(
-    'VERSION_TOO_OLD',
-    `node ${node} runs a version that cannot serve its logs to a backup: upgrade all nodes first`,
-  );
-
 export class Passes {
   /** The nodes that each node listed in its last response. */
   readonly #listed = new Map<string, readonly string[]>();
@@ -61,7 +55,7 @@ export class Passes {
         } catch (error) {
           if (!(error instanceof RailkvError)) throw error;
           this.#listed.delete(node);
-          if (failure?.retry !== 'never') failure = error.reason === 'NOT_IMPLEMENTED' ? tooOld(node) : error;
+          if (failure?.retry !== 'never') failure = error;
         }
       });
       Promise.all(calls).then(resolve, reject);

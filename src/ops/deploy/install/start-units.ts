@@ -106,14 +106,12 @@ export class UnitStarter {
     return probed;
   }
 
-  async #probe(unit: string, url = this.plan.probes[unit]): Promise<ProcessState> {
+  async #probe(unit: string): Promise<ProcessState> {
+    const url = this.plan.probes[unit];
     if (url === undefined) return this.#jobState(unit) ?? { state: 'ready', why: '' };
     try {
       const response = await fetch(url, { signal: AbortSignal.timeout(PROBE_MS) });
       const why = (await response.text()).trim();
-      // A node of release 0.8 or older has only /readyz.
-      if (response.status === 404 && url.endsWith('/rolloutz'))
-        return await this.#probe(unit, url.replace(/rolloutz$/, 'readyz'));
       // The sandbox bank has no /readyz, and is ready as soon as it responds.
       if (response.ok || !/\/(readyz|rolloutz)$/.test(url)) return { state: 'ready', why };
       return { state: response.status !== 503 || why.endsWith('is starting') ? 'starting' : 'waiting', why };

@@ -3,15 +3,16 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { SALES_MODE_INPUTS, salesModeName, salesModeOf } from '../../../proto/placement-names.js';
+import { SALES_MODES } from '../../../proto/placement-names.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { trustCommand } from '../../../text/trust-command.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { withPresentNames } from '../../config/renames.js';
 import type { Deployment } from './deployment.js';
 
 const shape = z.object({
   cluster: z.object({
-    sales: z.enum(SALES_MODE_INPUTS).default('open').transform(salesModeOf),
+    sales: z.enum(SALES_MODES).default('open'),
     trustedAgencies: z.array(z.string()).default([]),
   }),
   web: z
@@ -35,7 +36,7 @@ function distributedIn(output: string): Distributed[] {
       .filter((name) => /^cluster.*\.yaml$/.test(name))
       .flatMap((name) => {
         try {
-          return shape.parse(parse(readFileSync(join(folder, name), 'utf8')));
+          return shape.parse(withPresentNames(parse(readFileSync(join(folder, name), 'utf8'))));
         } catch {
           return [];
         }
@@ -82,7 +83,7 @@ export function checkSales({ config }: Deployment, output: string, isChanged: bo
     },
     before.some((each) => each.sales !== sales) && {
       effect: 'keep its sales mode',
-      command: `railkv sales ${salesModeName(sales)}`,
+      command: `railkv sales ${sales}`,
     },
   ].filter((change) => change !== false);
   if (changes.length > 0 && !isChanged)

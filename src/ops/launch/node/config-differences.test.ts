@@ -13,11 +13,11 @@ nodes: [{ id: n1, peer: 127.0.0.1:1, client: 127.0.0.1:2, http: 127.0.0.1:3 }]`;
     const real = { ...sampleCluster, defaultReplicas: 1, defaultAckQuorum: 1, sales: cluster };
     return differencesOf(parseClusterConfig(text, 'cluster.yaml'), real, []).map(({ where }) => where);
   };
-  expect(inFile('', 'told')).not.toContain('cluster.sales');
-  expect(inFile(', sales: notify', 'told')).not.toContain('cluster.sales');
-  expect(inFile(', sales: told', 'told')).not.toContain('cluster.sales');
+  expect(inFile('', 'notify')).not.toContain('cluster.sales');
+  expect(inFile(', sales: notify', 'notify')).not.toContain('cluster.sales');
+  expect(inFile(', sales: told', 'notify')).not.toContain('cluster.sales');
   expect(inFile(', sales: notify', 'paid')).toContain('cluster.sales');
-  expect(inFile(', sales: paid', 'told')).toContain('cluster.sales');
+  expect(inFile(', sales: paid', 'notify')).toContain('cluster.sales');
 });
 
 it('does not advise numbers that would make the file of a grown cluster invalid', () => {

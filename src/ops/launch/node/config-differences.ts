@@ -1,9 +1,8 @@
 /** Compares a cluster file with the replicated state, which takes precedence once the cluster exists. */
 
-import type { Cluster, NodePicture } from '../../../client/index.js';
+import type { Cluster, NodeInfo } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../../health/node-state.js';
-import { salesModeName } from '../../../proto/placement-names.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { trustCommand } from '../../../text/trust-command.js';
 import type { ClusterConfig } from '../../config/cluster-config.js';
@@ -21,7 +20,7 @@ export interface Difference {
 export function differencesOf(
   config: ClusterConfig,
   cluster: Cluster,
-  nodes: readonly NodePicture[],
+  nodes: readonly NodeInfo[],
 ): Difference[] {
   const held = new Map(nodes.flatMap(({ node }) => (node ? [[node.nodeId ?? '', node] as const] : [])));
   const listed = new Set(config.nodes.map(({ id }) => id));
@@ -48,7 +47,7 @@ export function differencesOf(
       where: 'cluster.sales',
       file: sales,
       cluster: cluster.sales,
-      next: `write ${salesModeName(cluster.sales)} into the file, because the setting applies only to a new cluster; or change this cluster: railkv sales ${salesModeName(sales)}`,
+      next: `write ${cluster.sales} into the file, because the setting applies only to a new cluster; or change this cluster: railkv sales ${sales}`,
     });
   const trusted = config.cluster.trustedAgencies && [...new Set(config.cluster.trustedAgencies)].sort();
   if (trusted !== undefined && trusted.join(' ') !== cluster.trustedAgencies?.join(' '))

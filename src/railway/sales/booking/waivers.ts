@@ -5,7 +5,7 @@ import type { BookingReader } from './reader.js';
 /**
  * Any number of processes may do this concurrently, because each command is idempotent. The first leg that gets a waiver for a missed
  * connection also records the message about it. The other breaks have messages of their own.
- * @throws RailkvError SERVER_BUSY if a leg cannot be read, or VERSION_TOO_OLD.
+ * @throws RailkvError SERVER_BUSY if a leg cannot be read.
  */
 export async function storeWaivers(
   ledger: Pick<LedgerApi, 'review'>,

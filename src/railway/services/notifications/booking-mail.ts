@@ -37,7 +37,7 @@ export class BookingMail {
     const link = order.links?.[0];
     if (kind === 'withdrawn' && link?.kind === 'choice')
       return await this.#withChoices(message, (link.role === 'secondary' ? link : order).reference);
-    // A leg without transfer times was placed before every process was upgraded, and an older process confirms each leg by itself.
+    // A leg that was stored without transfer times is confirmed by itself.
     if (kind !== 'sold' || link?.kind !== 'leg' || link.transferTimes === undefined) return message;
     if (link.role === 'primary') return await this.#withLegs(message);
     const isResent = message.revision <= (order.told ?? 0);

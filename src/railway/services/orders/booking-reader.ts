@@ -35,7 +35,6 @@ export const keepWaivers = (
 ): Promise<void> =>
   storeWaivers(ledger, reader, order).catch((error: unknown) => {
     if (!(error instanceof RailkvError)) throw error;
-    if (error.reason === 'VERSION_TOO_OLD') return;
     throw new RailkvError(
       'SERVER_BUSY',
       `nothing was changed, because a linked order is unavailable (${error.reason}): try again`,

@@ -94,13 +94,7 @@ export async function eraseBuyer(
 
 /** Replaces page 0 with an empty one, which expires once every write that was sent before the erasure has expired. */
 async function eraseFirstPage({ railkv: { kv }, clock }: ErasureParts, buyer: string): Promise<void> {
-  const key = pageKey(buyer, 0);
-  try {
-    await kv.put(key, encodeErasedPage(clock.wallMs()), { ttlMs: ERASED_PAGE_MS });
-  } catch (error) {
-    if (!(error instanceof RailkvError) || error.reason !== 'VERSION_TOO_OLD') throw error;
-    await kv.delete(key); // At a cluster level without TTLs, request records stop the duplicates.
-  }
+  await kv.put(pageKey(buyer, 0), encodeErasedPage(clock.wallMs()), { ttlMs: ERASED_PAGE_MS });
 }
 
 /** Returns the buyer's keys below a prefix that are deleted. */

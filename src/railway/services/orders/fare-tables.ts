@@ -50,7 +50,7 @@ const amountsIn = (journey: string): Amounts =>
   journey.split(',').map((each) => (each === '' ? undefined : Number(each)));
 
 export class FareTables {
-  /** Gateways of release 0.5 know no hashes, and keep tables by the process and its own count of versions. */
+  /** A gateway tracks the fares of each process by this name, and orders that process's responses by the version. */
   readonly #issuer: string;
   #version = 0;
   #hash = '';

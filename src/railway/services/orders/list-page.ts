@@ -5,8 +5,6 @@
  * daily limit (cancelled or expired orders, and refunds without a fee), only the newest are therefore stored individually. Older
  * events are stored as a count per quarter of an hour. The daily totals stay exact, because midnight falls on a quarter of an
  * hour in every time zone.
- *
- * An order service of an older version ignores the fields that it does not know.
  */
 
 import { z } from 'zod';
@@ -23,7 +21,7 @@ const SINGLE_EVENTS_MAX = 16;
 /** The highest limit on unpaid orders that the rules accept. */
 const OPEN_MAX = 1_000;
 const QUARTER_MS = 15 * 60_000;
-/** The stored word for the outcome `exempt`. Older order services accept no other. */
+/** The stored word for the outcome `exempt`. */
 const STORED_EXEMPT = 'bought';
 
 /** Pairs of a quarter of an hour since the epoch and the number of events in it. */

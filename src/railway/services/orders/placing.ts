@@ -17,10 +17,9 @@ import { refundTermsOf } from '../../sales/rules/rules.js';
 import type { NewOrders } from '../new-orders.js';
 import type { Turn } from '../rooms/turn.js';
 import { entryOf, type Page } from './buyer-orders.js';
-import { finishStep, type OperationCall } from './operation-call.js';
+import type { OperationCall } from './operation-call.js';
 import { faresOf, holdMs, type OrderIntent } from './order-intent.js';
 import {
-  type HoldTerms,
   isListed,
   isOf,
   isSoleAttempt,
@@ -30,7 +29,7 @@ import {
   soldOut,
   unknown,
 } from './placing-steps.js';
-import { furtherSeats, isUnchanged, release, replaceable, withCorrected } from './replacement.js';
+import { furtherSeats, isUnchanged, replaceable, withCorrected } from './replacement.js';
 import type { Tariff } from './tariff.js';
 
 export class Placing {
@@ -130,9 +129,8 @@ export class Placing {
         page = await checked();
       }
       if (turn !== undefined) await turn.claim([intent.reference], call, replaced?.reference);
-      order = await (replaced === undefined
-        ? this.steps.hold(intent, buyer, terms, call)
-        : this.#correct(replaced, intent, buyer, terms, call, turn));
+      const corrects = replaced && { corrects: replaced.orderId };
+      order = await this.steps.hold(intent, buyer, { ...terms, ...corrects }, call);
     } catch (error) {
       return await this.#repeated(error, intent, buyer, tariff, call);
     }
@@ -141,28 +139,6 @@ export class Placing {
     const wasListed = await this.steps.list(buyer, order, page, again, call);
     if (wasListed && order.money !== undefined) this.newOrders.add(order, buyer);
     return order;
-  }
-
-  /** Like `steps.hold`, for an order that takes the place of `old`. */
-  async #correct(
-    old: Order,
-    intent: OrderIntent,
-    buyer: string,
-    terms: HoldTerms & { readonly room: number },
-    call: OperationCall,
-    turn: Turn | undefined,
-  ): Promise<Order | undefined> {
-    const { railkv, clock } = this.steps.parts;
-    try {
-      return await this.steps.hold(intent, buyer, { ...terms, corrects: old.orderId }, call);
-    } catch (error) {
-      if (!(error instanceof RailkvError) || error.reason !== 'VERSION_TOO_OLD') throw error;
-    }
-    // Below `LEVEL_OF.holdCorrections`, it takes two commands. Only the claim then stops a concurrent correction of the same order.
-    await finishStep(clock, call, () => release(railkv.tickets, old, { ...call, buyer }));
-    await turn?.claim([intent.reference], call);
-    const leftMs = Math.max(1, (old.holdUntilMs ?? 0) - clock.wallMs());
-    return await this.steps.hold(intent, buyer, { ...terms, holdMs: Math.min(terms.holdMs, leftMs) }, call);
   }
 
   /**

@@ -61,7 +61,7 @@ export const furtherSeats = (order: Order, { from, to, passengers, class: asked 
     ? Math.max(0, passengers.length - order.tickets.length)
     : passengers.length;
 
-/** Marks a corrected order as counting towards no limit, because a service of 0.6 would take it for a cancelled one. */
+/** Marks a corrected order as counting towards no limit. */
 export const withCorrected = (page: Page, reference: string): Page => ({
   ...page,
   orders: page.orders.map((each) => (each.reference === reference ? { ...each, end: 'exempt' } : each)),

@@ -3,13 +3,7 @@
  * if it saved the primary's group before the sale and the secondary's group after it. No link leads from the payment to an orphan, so
  * the search reads the orders of every run.
  */
-import {
-  type ListedOrder,
-  type Order,
-  type RailkvClient,
-  RailkvError,
-  type RunKey,
-} from '../../../client/index.js';
+import type { ListedOrder, Order, RailkvClient, RunKey } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
 import { DAY_MS } from '../../../rules/dates.js';
@@ -51,9 +45,7 @@ export async function findOrphans(
         if (isSecondarySoldSince(order, sinceMs) && (await primaryOfOrphan(store, order)) !== undefined)
           orphans.push(order);
     } catch (error) {
-      // A cluster that is too old to list orders has no links either.
-      if (!isRetired(error) && !(error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD'))
-        throw error;
+      if (!isRetired(error)) throw error;
     }
   });
   return orphans.sort(

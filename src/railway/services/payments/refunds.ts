@@ -71,7 +71,7 @@ export class Refunds {
 
   /**
    * Records that an operator has settled the order's failed refunds outside railkv. A repeat with the same note changes nothing.
-   * @throws RailkvError INVALID_REQUEST if no refund has failed, or VERSION_TOO_OLD
+   * @throws RailkvError INVALID_REQUEST if no refund has failed
    */
   async closeRefunds(reference: string, buyer: string, note: string): Promise<Order> {
     let order = await this.payments.order(reference, buyer);

@@ -36,8 +36,6 @@ export const isSuspendedByPerson = (run: RunDetail): boolean =>
 
 interface Pending {
   readonly run: RunKey;
-  /** When the feed first reported the cancellation. It is set only if the cluster was too old to store a suspension. */
-  readonly unstoredMs?: number;
   /** Whether a person has lifted the suspension. Only the feed taking the cancellation back is then of interest. */
   readonly isLifted?: boolean;
 }
@@ -159,27 +157,20 @@ export class PendingCancellations {
     if (isForGap(run) && !suspends) return undefined;
     const suspension = isForGap(run) ? undefined : run.suspension;
     const name = nameOf(key);
-    const unstoredMs = this.#pending.get(name)?.unstoredMs;
     if (suspension ?? suspensionLifted)
       this.#pending.set(name, { run: key, isLifted: suspension === undefined });
-    else if (run.cancelled || unstoredMs === undefined) this.forget(key);
+    else this.forget(key);
     if (run.cancelled || suspensionLifted) return undefined;
-    const reportedMs = suspension?.atMs ?? unstoredMs;
+    const reportedMs = suspension?.atMs;
     if (reportedMs !== undefined && nowMs >= confirmedMs(run, reportedMs))
       return (this.#seenMs.get(name) ?? 0) >= provenMs(run, reportedMs)
         ? cancellation(tickets, run)
         : 'undecided';
-    if (suspension !== undefined || (!suspends && unstoredMs === undefined)) return undefined;
+    if (suspension !== undefined || !suspends) return undefined;
     const make = async (): Promise<void> => {
-      try {
-        if (isForGap(run)) await tickets.resumeRun(key);
-        await tickets.suspendRun({ run: key, reason: SUSPENDED_REASON, sinceMs: effectiveMs(run) });
-        this.#pending.set(name, { run: key });
-      } catch (error) {
-        if (error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD')
-          this.#pending.set(name, { run: key, unstoredMs: unstoredMs ?? nowMs });
-        throw error;
-      }
+      if (isForGap(run)) await tickets.resumeRun(key);
+      await tickets.suspendRun({ run: key, reason: SUSPENDED_REASON, sinceMs: effectiveMs(run) });
+      this.#pending.set(name, { run: key });
     };
     return { change: 'suspended', make };
   }

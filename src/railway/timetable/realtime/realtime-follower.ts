@@ -43,8 +43,6 @@ export interface RealtimeRound {
   /** The number of runs with a cancellation or a skipped stop whose waiting time is not over. */
   waiting: number;
   readonly applied: { readonly run: RunKey; readonly change: RunChange['change'] | 'resumed' }[];
-  /** The runs that stay on sale although the feed cancels them, because a node or a service is too old for a suspension. */
-  readonly notSuspended: { readonly run: RunKey; readonly message: string }[];
   /** The dates on which nothing is cancelled or dropped, because a person has to decide, with the runs that are affected. */
   readonly heldDays: (DayLosses & { readonly runs: readonly RunKey[] })[];
   /** The runs that would be cancelled or lose stops. It is present from a restore until `railkv timetable release`. */
@@ -97,7 +95,6 @@ export class RealtimeFollower {
       delays: 0,
       waiting: 0,
       applied: [],
-      notSuspended: [],
       heldDays: [],
       ...(isHeld && { heldByRestore: [] }),
       undecided: [],
@@ -197,15 +194,8 @@ export class RealtimeFollower {
     }
     await inParallel(changes, CONCURRENCY, (prepared) =>
       this.#onRun(prepared.run, round, async () => {
-        const { run, change } = prepared;
-        try {
-          await prepared.make();
-          round.applied.push({ run, change });
-        } catch (error) {
-          if (change !== 'suspended' || !(error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD'))
-            throw error;
-          round.notSuspended.push({ run, message: error.message });
-        }
+        await prepared.make();
+        round.applied.push({ run: prepared.run, change: prepared.change });
       }),
     );
   }

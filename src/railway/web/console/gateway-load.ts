@@ -15,7 +15,7 @@ export interface GatewayLoad {
   readonly name: string;
   /** Why the metrics could not be read. */
   readonly failure?: string;
-  /** Absent if the gateway serves no shop, has not reached the cluster yet, or is older than 0.6. */
+  /** Absent if the gateway serves no shop, or has not reached the cluster yet. */
   readonly view?: { readonly ageMs: number; readonly dates: number; readonly bytes: number };
   /** The refusals since the gateway's start by admission class. A rate needs a recent earlier read. */
   readonly refused: ReadonlyMap<string, { readonly total: number; readonly perSecond?: number }>;

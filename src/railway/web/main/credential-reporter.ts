@@ -9,7 +9,7 @@ import { PeriodicTask } from '../../../env/periodic-task.js';
 const PAUSE_MS = 2_000;
 
 /**
- * Reports until it is closed. A failure has no effect, because a node of release 0.8 refuses every report.
+ * Reports until it is closed. A failure has no effect, because the next report follows within seconds.
  * @param http The address of the gateway's metrics.
  */
 export function reportCredentials(

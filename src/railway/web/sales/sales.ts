@@ -31,7 +31,7 @@ import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
 import { hasReason, invalidField, PublicError } from '../../sales/public-error.js';
-import { passesByRoom, placeOrder } from '../../sales/purchase.js';
+import { passesByRoom } from '../../sales/purchase.js';
 import { refundOnce } from '../../sales/refund.js';
 import type { Language } from '../../sales/texts/language.js';
 import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-document.js';
@@ -99,7 +99,7 @@ export class Sales {
           passengers: await this.#identify(request.passengers),
         };
         const pass = await this.rooms.passOf(buyer, request.pass);
-        return await placeOrder(this.gateway.railkv, {
+        return await this.gateway.railkv.orders.place({
           ...order,
           ...(pass && { pass }),
           ...(replaces && { replaces: referenceOfOrderId(replaces) }),

@@ -9,16 +9,12 @@ const MISSED_CHECKS_MAX = 256;
 
 interface Issuer {
   readonly version: number;
+  /** The hash of the process's fares. */
   readonly edition: string;
-  readonly hasHashes: boolean;
   readonly rulesText: string | undefined;
   /** The number of checks that had succeeded when the process last responded. */
   readonly check: number;
 }
-
-/** An edition identifies the fares behind a response. Services of release 0.5 have no hash, so each process has its own editions. */
-export const editionOf = ({ contentHash, issuer, version }: FareTables): string =>
-  contentHash ?? `${issuer}/${version}`;
 
 export class FareIssuers {
   readonly #issuers = new Map<string, Issuer>();
@@ -30,24 +26,19 @@ export class FareIssuers {
     return this.#rules?.rules;
   }
 
-  get allHaveHashes(): boolean {
-    return [...this.#issuers.values()].every(({ hasHashes }) => hasHashes);
-  }
-
   isInForce(edition: string): boolean {
     return this.#editions.has(edition);
   }
 
   /** @returns True if an earlier edition, or that of the response, is no longer in force. */
   record(response: FareTables): boolean {
-    const { issuer, version, contentHash, transfers } = response;
-    const [known, edition] = [this.#issuers.get(issuer), editionOf(response)];
+    const { issuer, version, contentHash: edition, transfers } = response;
+    const known = this.#issuers.get(issuer);
     if (version >= (known?.version ?? 0)) {
       const rulesText = transfers ? JSON.stringify(transfers) : known?.rulesText;
       this.#issuers.set(issuer, {
         version,
         edition,
-        hasHashes: contentHash !== undefined,
         rulesText,
         check: this.#checks,
       });

@@ -11,11 +11,10 @@ import {
   type TripFares,
 } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import { contentHash } from '../../../rules/trains/plan-hash.js';
-import { FARE_TABLES_MAX, SCHEDULED_FARE_TABLES_MAX } from '../../../rules/trains/stop-pairs.js';
+import { SCHEDULED_FARE_TABLES_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import type { Gateway } from '../gateway.js';
-import { editionOf, FareIssuers } from './fare-issuers.js';
+import { FareIssuers } from './fare-issuers.js';
 import type { RunChanges } from './run-changes.js';
 
 const CHECK_MS = 1_000;
@@ -88,7 +87,7 @@ export class FareMirror {
 
   /**
    * `current` means that every run has been asked for. A run whose line does not respond may still lack its table. `unsupported` means
-   * that the services are too old for tables, or that none of them has fares.
+   * that no service process runs the order service.
    */
   get status(): 'unknown' | 'current' | 'loading' | 'unreachable' | 'unsupported' {
     if (this.#contact !== 'responding') return this.#contact;
@@ -128,12 +127,8 @@ export class FareMirror {
     const wanted = this.#walk(runs);
     const endMs = clock.monotonicMs() + ROUND_MS;
     while (wanted.length > 0 && clock.monotonicMs() < endMs) {
-      const batch = this.#batchOf(wanted);
-      const answered = await this.#load(batch, LOAD_CALL);
-      if (answered === 0) {
-        if (!this.#issuers.allHaveHashes) for (const run of batch) this.#postpone(run);
-        break;
-      }
+      const answered = await this.#load(wanted.slice(0, SCHEDULED_FARE_TABLES_MAX), LOAD_CALL);
+      if (answered === 0) break;
       wanted.splice(0, answered);
     }
     for (const { run } of wanted) this.invalidate(run.date);
@@ -203,17 +198,6 @@ export class FareMirror {
     this.#tableBytes = this.#usedBytes;
   }
 
-  /** Services of release 0.5 fail a whole request if one line does not respond, so a retry asks them for one line only, whose runs move to the front. */
-  #batchOf(wanted: PricedRun[]): PricedRun[] {
-    if (this.#issuers.allHaveHashes) return wanted.slice(0, SCHEDULED_FARE_TABLES_MAX);
-    const { line } = wanted[0]!.run;
-    if (this.#retries.has(wanted[0]!))
-      wanted.sort((a, b) => Number(b.run.line === line) - Number(a.run.line === line));
-    const batch = wanted.slice(0, FARE_TABLES_MAX);
-    const end = batch.findIndex((each) => this.#retries.has(each) && each.run.line !== line);
-    return end < 0 ? batch : batch.slice(0, end);
-  }
-
   /** @returns The number of runs, from the first, that the service has answered. */
   async #load(runs: readonly PricedRun[], call: { readonly timeoutMs: number }): Promise<number> {
     const known = runs.map(({ fares, state }) => this.#bySchedule.get(state.schedule) ?? fares);
@@ -236,7 +220,7 @@ export class FareMirror {
   }
 
   #store(runs: readonly PricedRun[], known: readonly (RunFares | undefined)[], response: FareTables): void {
-    const edition = editionOf(response);
+    const edition = response.contentHash;
     const texts = new Map<TripFares, string>();
     const textOf = (fares: TripFares): string => {
       if (!texts.has(fares)) texts.set(fares, JSON.stringify(fares));
@@ -244,7 +228,7 @@ export class FareMirror {
     };
     for (const [at, sent] of response.tables.entries()) {
       const run = runs[at]!;
-      const hash = response.hashes?.[at] || contentHash(sent.map(textOf).join());
+      const hash = response.hashes[at] ?? '';
       let fares = this.#byHash.get(hash) ?? (known[at]?.hash === hash ? known[at] : undefined);
       if (fares === undefined && sent.length > 0) {
         fares = { table: sent.map((each) => this.#shared(each, textOf(each))), hash, edition };
@@ -292,5 +276,4 @@ export class FareMirror {
 const bytesOf = ({ length }: RunFares['table']): number => TABLE_BYTES + CELL_BYTES * length;
 
 const isUnimplemented = (error: unknown): boolean =>
-  error instanceof RailkvError &&
-  (error.reason === 'NOT_IMPLEMENTED' || error.metadata['unimplemented'] !== undefined);
+  error instanceof RailkvError && error.metadata['unimplemented'] !== undefined;

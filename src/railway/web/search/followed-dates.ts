@@ -2,8 +2,10 @@
  * Decides which dates of origin the view follows, and in which order it loads them. All published dates are followed while they fit.
  * Otherwise the nearest dates, those that open next and those that are searched replace the others, but never a date that is in use.
  */
+
 import type { Clock } from '../../../env/env.js';
 import { addDays, DAY_MS } from '../../../rules/dates.js';
+import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { TimetableIndex } from './timetable-index.js';
 
@@ -19,8 +21,6 @@ export interface FollowedDate {
 /** The data of the dates, as far as the choice depends on it. */
 export interface DateContents {
   readonly bytes: number;
-  /** The most dates that the nodes accept in one poll. */
-  readonly datesMax: number;
   isLoading(date: FollowedDate): boolean;
   drop(date: FollowedDate): void;
 }
@@ -106,14 +106,14 @@ export class FollowedDates {
     this.#followed = new Map(ranked.map((each) => [each.date, each]));
     const waiting = ranked.find((each) => loading.has(each));
     for (const last of ranked.reverse()) {
-      const { bytes, datesMax } = contents;
+      const { bytes } = contents;
       const givesWay = waiting !== undefined && rankOf(waiting) < rankOf(last) && this.isFull(bytes);
-      if (!givesWay && bytes <= this.bytesMax && this.#followed.size <= datesMax) break;
+      if (!givesWay && bytes <= this.bytesMax && this.#followed.size <= AVAILABILITY_MAX.dates) break;
       drop(last);
     }
 
     if (isStarting || this.isFull(contents.bytes)) return;
-    const sizeMax = Math.min(contents.datesMax, this.#followed.size + LOADING_MAX - loading.size);
+    const sizeMax = Math.min(AVAILABILITY_MAX.dates, this.#followed.size + LOADING_MAX - loading.size);
     for (const date of published) if (this.#followed.size < sizeMax) add(date);
   }
 

@@ -2,13 +2,7 @@
  * Keeps the free seats and the state of the followed dates' runs. It polls each node for the changes of all its groups, so the nodes'
  * load does not depend on the number of searches.
  */
-import {
-  type Availability,
-  type AvailabilityCursor,
-  type AvailabilityQuery,
-  type GroupAvailability,
-  RailkvError,
-} from '../../../client/index.js';
+import type { AvailabilityCursor, GroupAvailability } from '../../../client/index.js';
 import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { TimetableCache } from '../../sales/planner/timetable-cache.js';
 import type { Gateway } from '../gateway.js';
@@ -28,8 +22,6 @@ const QUIET_MS = 10_000;
 /** A quiet group whose lines are all withdrawn is polled only this often. It cannot be left out, because the SDK may publish a run there. */
 const WITHDRAWN_POLL_MS = 10_000;
 const ROUTES_MS = 1_000;
-/** Nodes of 0.5 accept fewer dates. After a refusal, more are tried only after a while, because the nodes may have been upgraded. */
-const OLD_NODES = { datesMax: 128, forMs: 3_600_000 } as const;
 
 export class SeatMirror implements DateContents {
   readonly groups: LineGroups;
@@ -37,7 +29,6 @@ export class SeatMirror implements DateContents {
   /** When the routes were last read. It is Infinity during a read. */
   #routedMs = -Infinity;
   #needsRoutes = true;
-  #refusedDatesMs = -Infinity;
   /** The nodes from which a page is being loaded. */
   readonly #loadingFrom = new Set<string>();
   #skipsQuiet = false;
@@ -65,11 +56,6 @@ export class SeatMirror implements DateContents {
   /** The groups that are polled in every round or every second one. */
   get active(): FollowedGroup[] {
     return this.groups.all.filter((group) => !this.#dormant.has(group));
-  }
-
-  get datesMax(): number {
-    const hasOldNodes = this.gateway.clock.monotonicMs() - this.#refusedDatesMs < OLD_NODES.forMs;
-    return hasOldNodes ? OLD_NODES.datesMax : AVAILABILITY_MAX.dates;
   }
 
   /** A group that keeps failing does not count, so that it delays neither the start nor the other dates. */
@@ -160,10 +146,10 @@ export class SeatMirror implements DateContents {
     cursorOf: (group: FollowedGroup) => AvailabilityCursor,
     { timeoutMs, limit }: typeof POLL | typeof LOAD,
   ): Promise<Map<FollowedGroup, GroupAvailability>> {
-    const { log } = this.gateway;
+    const { railkv, log } = this.gateway;
     const revisions = groups.map(({ revision }) => revision);
     const query = { nodeId, dates: dates.map(({ date }) => date), cursors: groups.map(cursorOf), limit };
-    const response = await orUndefined(this.#ask(query, timeoutMs), log);
+    const response = await orUndefined(railkv.itineraries.availability(query, { timeoutMs }), log);
     if (response !== undefined && response.placementRevision > this.#placementRevision) {
       this.#placementRevision = response.placementRevision;
       this.events.timetableChanged();
@@ -182,18 +168,5 @@ export class SeatMirror implements DateContents {
     };
     await Promise.all(groups.map(store));
     return usable;
-  }
-
-  /** An older node that refuses the request has responded without any group. */
-  async #ask(query: AvailabilityQuery, timeoutMs: number): Promise<Availability> {
-    const { railkv, clock } = this.gateway;
-    try {
-      return await railkv.itineraries.availability(query, { timeoutMs });
-    } catch (error) {
-      if (!(error instanceof RailkvError)) throw error;
-      if (error.reason === 'INVALID_REQUEST') this.#refusedDatesMs = clock.monotonicMs();
-      else if (error.reason !== 'NOT_IMPLEMENTED') throw error;
-      return { groups: [], placementRevision: 0 };
-    }
   }
 }

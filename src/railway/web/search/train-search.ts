@@ -90,21 +90,19 @@ export function findOffer(view: SearchView, trip: Trip): Found<OfferDetail> | un
   if (lineState === 'silent') throw new RailkvError('UNREACHABLE', "the train's line does not respond");
   const live = lineState === 'loaded' ? view.find(run) : undefined;
   if (live === undefined || !hasTables(live)) return undefined;
-  const { cancelled, amended, planVersion, dayStartMs, delays } = live.state;
+  const { cancelled, amended, dayStartMs, delays } = live.state;
   if (cancelled !== undefined) throw runCancelled(run, cancelled);
   const { stops, timezone } = live.pattern.schedule;
   const pairs = stopPairs(stops, from.station, to.station);
   if (!pairs.some(([first, last]) => first === from.stop && last === to.stop)) throw notServed(trip);
   const offer = liveOffer({ live, from: from.stop, to: to.stop }, view.present);
-  // A node of 0.5 does not report the reason of an amendment.
-  const lacksReason = planVersion > 0 && amended === undefined;
   return {
     result: {
       ...offer,
       stops: journeyStops({ stops, timezone, dayStartMs, delays }),
       ...(amended && { amended }),
     },
-    isPartial: lacksReason || offer.fares === undefined,
+    isPartial: offer.fares === undefined,
   };
 }
 

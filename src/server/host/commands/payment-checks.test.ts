@@ -50,7 +50,7 @@ function verdict(world: World, role: CallerRole, line: string, noPrice = false):
   return bought;
 }
 
-describe.each(['open', 'told', 'paid'] as const)('on a line with fares in the mode %s', (sales) => {
+describe.each(['open', 'notify', 'paid'] as const)('on a line with fares in the mode %s', (sales) => {
   it.each(['buyer', 'seller', 'agency', 'operator', 'service'] as const)('a %s pays', (role) => {
     expect(verdict({ sales, trustedAgencies: ['north'] }, role, 'priced')).toBe('PAYMENT_REQUIRED');
   });
@@ -93,7 +93,7 @@ describe('a line without fares', () => {
   it.each(['buyer', 'seller', 'agency'] as const)(
     'sells to a %s, even without contact with group 0',
     (role) => {
-      expect(verdict({ sales: 'told', viewAgeMs: Infinity }, role, 'free')).toBe('allowed');
+      expect(verdict({ sales: 'notify', viewAgeMs: Infinity }, role, 'free')).toBe('allowed');
     },
   );
 

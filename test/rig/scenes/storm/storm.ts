@@ -77,7 +77,7 @@ async function changeAndKill(stage: Stage, changes: readonly Change[]): Promise<
   const { targets } = stage.cluster;
   const services = targets.filter(({ name }) => name.startsWith('services'));
   const pendingTasks = async (): Promise<number> =>
-    (await stage.cluster.railkv.ledger.owed({ limit: 1, timeoutMs: PATIENT.timeoutMs })).waiting;
+    (await stage.cluster.railkv.ledger.listOutbox({ limit: 1, timeoutMs: PATIENT.timeoutMs })).waiting;
   const leader = await leaderOf(stage, targets);
   await Promise.all(changes.map((change) => change.apply()));
   await Promise.all([leader, ...services].map((each) => each.kill()));

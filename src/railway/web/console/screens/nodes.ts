@@ -69,7 +69,7 @@ function nodeTable({ status: cluster, link }: Page, nodes: readonly NodeView[]):
 function serviceTable(services: readonly ServiceView[]): Html {
   const state = ({ status }: ServiceView): Html => {
     if (status === undefined) return pill({ text: 'unreachable', tone: 'bad' });
-    const faults = status.faults?.length ?? 0;
+    const faults = status.faults.length;
     return pill(faults > 0 ? { text: plural(faults, 'fault'), tone: 'warn' } : { text: 'up', tone: 'good' });
   };
   return table('Service processes', services, ({ address }) => address, [

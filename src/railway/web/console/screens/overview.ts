@@ -5,7 +5,6 @@ import { outboxStatsOf } from '../../../../health/outbox.js';
 import { ifAvailable } from '../../../../health/placement.js';
 import { needsAttention } from '../../../../health/problems.js';
 import type { ClusterStatus } from '../../../../health/status.js';
-import { salesModeName } from '../../../../proto/placement-names.js';
 import { plural } from '../../../../text/format.js';
 import type { Content, Html, Page, Screen } from '../page.js';
 import { CHARTS, chart } from '../parts/charts.js';
@@ -28,7 +27,7 @@ export function overviewScreen(page: Page): Screen {
   const all = (path: string, text: string) => html`<a href="${link(path)}">${text}</a>`;
   return {
     title: 'Overview',
-    lead: `Sales mode ${salesModeName(cluster.sales)}, ${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}, cluster level ${clusterLevel(nodes) ?? 'unknown'}`,
+    lead: `Sales mode ${cluster.sales}, ${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}, cluster level ${clusterLevel(nodes) ?? 'unknown'}`,
     body: [
       verdict(page, [
         alike.length > 0 && problemList(alike.slice(0, REMEDIES_SHOWN), MESSAGES_SHOWN),

@@ -30,7 +30,7 @@ export interface WaitStatus {
 
 /** Whether a refusal can end without a change to the order. A sale that has passed its closing time names that time. */
 export const isTemporary = ({ reason, metadata }: RailkvError): boolean =>
-  ['ABANDONED', 'REQUEST_EXPIRED', 'RUN_CHANGING', 'NOT_YET_ON_SALE', 'VERSION_TOO_OLD'].includes(reason) ||
+  ['ABANDONED', 'REQUEST_EXPIRED', 'RUN_CHANGING', 'NOT_YET_ON_SALE'].includes(reason) ||
   (reason === 'SALE_CLOSED' && metadata['closesMs'] === undefined);
 
 export const placeDelayMs = (place: number, joined: number): number =>

@@ -57,7 +57,7 @@ export async function showStanding(view: View): Promise<Response> {
   const { context, shop } = view;
   const { room = '', wait } = view.query;
   const form = formOf(view);
-  // The script of an older release ignores `data-leave`, and gets the outcome by sending its order.
+  // The script of release 0.9 ignores `data-leave`, and gets the outcome by sending its order.
   const leave = (link: string): Response | Promise<Response> =>
     context.html(html`<div data-poll-ms="0" data-submit data-leave="${link}"></div>`.markup);
   const drafts = shop.drafts.ofForm(context, form);
@@ -195,7 +195,7 @@ function stepAfterAttempt(view: View, { pending }: Draft, waitStatus: WaitStatus
   if (waitStatus.lost || (failure && !isRefusal(failure)))
     return { content: notice('warn', texts.stillTrying), waitMs: retryMs, submits: true };
   if (!step.submits || step.waitMs > 0) return step;
-  const isClosed = failure?.reason === 'SALE_CLOSED' || failure?.reason === 'VERSION_TOO_OLD';
+  const isClosed = failure?.reason === 'SALE_CLOSED';
   return { ...step, waitMs: retryMs, ...(isClosed && { content: notice('warn', texts.waitStopped) }) };
 }
 

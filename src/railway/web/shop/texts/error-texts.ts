@@ -36,10 +36,7 @@ const OWN_SEAT: Partial<Record<string, Translated<string>>> = {
   ),
 };
 
-/**
- * Returns the text for ORDER_LIMIT. An older order service does not send `limit`. Its limit on unpaid orders is recognised by
- * `reference`, which its other limits do not set.
- */
+/** Returns the text for ORDER_LIMIT. Of the remaining limits, only that on unpaid orders sets `reference`. */
 function limitOf({ limit, reference }: RailkvError['metadata']): Translated<string> {
   if (limit === 'room')
     return both(
