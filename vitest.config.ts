@@ -86,7 +86,7 @@ const shared = {
   restoreMocks: true,
   maxWorkers: 2,
   // Keeps the compiled modules between runs, because compiling the product takes longer than a short run's tests.
-  experimental: { fsModuleCache: true },
+  fsModuleCache: true,
   pool: { name: POOL, createPoolWorker: (options: PoolOptions) => new TestProcess(options) },
 };
 

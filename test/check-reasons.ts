@@ -4,7 +4,7 @@ import { afterEach, beforeAll, expect } from 'vitest';
 import type { TracedCall } from '../src/client/index.js';
 import { noteError, takeUnlistedReasons } from './sim/listed-reasons.js';
 
-const { error: errors } = tracingChannel<unknown, TracedCall>('railkv');
+const { error: errors } = tracingChannel<TracedCall>('railkv');
 const note = (message: unknown): void =>
   noteError((message as TracedCall).operation, (message as TracedCall).error);
 

@@ -99,7 +99,7 @@ export class GrpcConnection {
     socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     this.write(FRAME.settings, 0, 0, setting);
     this.write(FRAME.windowUpdate, 0, 0, uint32(WINDOW_MAX - WINDOW));
-    socket.on('data', (bytes) => this.read(bytes));
+    socket.on('data', (bytes: Buffer) => this.read(bytes));
     socket.once('close', () => this.fail(new Error('the connection was closed')));
     socket.on('error', (error) => this.fail(error));
   }

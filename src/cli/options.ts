@@ -70,7 +70,8 @@ export const connectionOptions = optionGroup((command: Command, callerFlags: str
         commaList,
       )
       .option('--config <file>', 'read the addresses from this cluster file (default: cluster.yaml here)')
-      .option(callerFlags, 'caller name, which owns the orders (env RAILKV_CALLER; default: your user name)')
+      // The type of an option is inferred from a literal.
+      .option(callerFlags as '--as <caller>', 'caller name, which owns the orders (env RAILKV_CALLER; default: your user name)')
       .option('--timeout <duration>', 'total timeout, including retries, such as 500ms or 30s'),
   ).optionsGroup(''),
 );

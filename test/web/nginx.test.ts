@@ -64,7 +64,7 @@ async function startNginx(
         { host: '127.0.0.1', port: https, path, method, headers: all, ca, agent: false },
         (response) => {
           const pairs = Object.entries(response.headersDistinct).flatMap(([name, values = []]) =>
-            values.map((value) => [name, value]),
+            values.map((value): [string, string] => [name, value]),
           );
           text(response).then(
             (page) => resolve(new Response(page, { status: response.statusCode ?? 0, headers: pairs })),

@@ -5,7 +5,7 @@ import { KV } from '../../proto/services.js';
 import { testClient } from '../testing/test-client.js';
 import { TRACING_CHANNEL, type TracedCall, traced } from './tracing.js';
 
-const channel = tracingChannel<string, TracedCall>(TRACING_CHANNEL);
+const channel = tracingChannel<TracedCall, string>(TRACING_CHANNEL);
 
 async function tracedClient() {
   const { railkv, ...rest } = await testClient();

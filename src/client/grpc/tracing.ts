@@ -23,7 +23,7 @@ export interface TracedCall {
   error?: unknown;
 }
 
-const { start, end, asyncStart, asyncEnd, error } = tracingChannel<unknown, TracedCall>(TRACING_CHANNEL);
+const { start, end, asyncStart, asyncEnd, error } = tracingChannel<TracedCall>(TRACING_CHANNEL);
 const CHANNELS = [start, end, asyncStart, asyncEnd, error];
 
 /** Only the application's own calls are published, and not those that the SDK makes for them, such as the renewals of a lock. */

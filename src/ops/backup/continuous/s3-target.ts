@@ -12,8 +12,7 @@ import { CHUNK_BYTES, reportingProgress, withMd5 } from './s3-middleware.js';
 import { StallWatch } from './stall-watch.js';
 import { type Listed, type Target, TargetUnusable, unusable } from './target.js';
 
-/** The version is pinned, because later ones need a newer Node.js than railkv does. */
-const CLIENT = '@aws-sdk/client-s3@3.1194.0';
+const CLIENT = '@aws-sdk/client-s3@3';
 /** Idle connections are closed soon, because a firewall may drop them silently. No request queues, because that would count as a stall. */
 const AGENT = { timeout: 5_000, maxSockets: Infinity };
 const DELETE_CONCURRENCY = 16;

@@ -44,8 +44,8 @@ export interface FeedSnapshot {
 /** A replacement shows that its trip runs. Its stops and delays are not used, because they refer to stop times of its own. */
 const REPLACEMENT = 5;
 /**
- * The status for each value of the GTFS-Realtime enum ScheduleRelationship. The keys are numbers, because the bindings for
- * Node.js 20 decode DELETED (7) but have no name for it.
+ * The status for each value of the GTFS-Realtime enum ScheduleRelationship. The keys are numbers, because the bindings are
+ * loaded only on demand, and their version 1 decodes DELETED (7) but has no name for it.
  */
 const TRIP_STATUS: Readonly<Record<number, TripUpdate['status']>> = {
   0: 'scheduled',
@@ -66,7 +66,7 @@ export function loadBindings(): typeof rt {
     const isMissing = (error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND';
     throw new UsageError(
       `a realtime feed needs the package gtfs-realtime-bindings, which ${isMissing ? 'is not installed' : `cannot be loaded: ${describe(error)}`}`,
-      'install it beside railkv: npm install gtfs-realtime-bindings@1 (add --global if railkv is installed globally)',
+      'install it beside railkv: npm install gtfs-realtime-bindings@2 (add --global if railkv is installed globally)',
     );
   }
 }

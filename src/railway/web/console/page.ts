@@ -19,7 +19,7 @@ export interface Page {
   readonly nowMs: number;
   /** The path of the request, without the console's prefix. */
   readonly path: string;
-  readonly query: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, string | undefined>>;
   /** Returns the address of one of the console's paths. Empty parameters are left out. */
   link(path: string, query?: Query): string;
 }

@@ -149,7 +149,7 @@ describe('the console of a secure cluster', () => {
   const { auth, pages } = guardConsole(inner, testGateway().gateway, { verifyToken, isRevoked }, [KEY]);
   const app = new Hono()
     .all('/auth/*', ({ req }) => auth.fetch(req.raw))
-    .mount('/', (request) => pages.fetch(request));
+    .all('*', ({ req }) => pages.fetch(req.raw));
 
   it('shows the sign-in form until a role that may view nodes has signed in', async () => {
     const browser = new Browser();
