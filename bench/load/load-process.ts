@@ -93,7 +93,7 @@ class LoadRun {
   private async open(): Promise<void> {
     const gapMs = 1_000 / this.load.rate;
     const pending = new Set<Promise<unknown>>();
-    for (let dueMs = performance.now(); dueMs < this.toMs; ) {
+    for (let dueMs = performance.now(); dueMs < this.toMs;) {
       const nowMs = performance.now();
       for (; dueMs <= nowMs; dueMs += gapMs) {
         if (this.inFlight >= this.load.atOnce) {

@@ -71,7 +71,10 @@ export const connectionOptions = optionGroup((command: Command, callerFlags: str
       )
       .option('--config <file>', 'read the addresses from this cluster file (default: cluster.yaml here)')
       // The type of an option is inferred from a literal.
-      .option(callerFlags as '--as <caller>', 'caller name, which owns the orders (env RAILKV_CALLER; default: your user name)')
+      .option(
+        callerFlags as '--as <caller>',
+        'caller name, which owns the orders (env RAILKV_CALLER; default: your user name)',
+      )
       .option('--timeout <duration>', 'total timeout, including retries, such as 500ms or 30s'),
   ).optionsGroup(''),
 );

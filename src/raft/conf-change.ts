@@ -27,8 +27,7 @@ export const LEAVE_JOINT: ConfChange = {
 };
 
 export type ChangeResult =
-  | { readonly ok: true; readonly configuration: Configuration }
-  | { readonly ok: false; readonly why: string };
+  { readonly ok: true; readonly configuration: Configuration } | { readonly ok: false; readonly why: string };
 
 export function isJoint(configuration: Configuration): boolean {
   return configuration.votersOutgoing.length > 0;

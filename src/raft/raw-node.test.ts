@@ -266,7 +266,7 @@ test('driven synchronously, in etcd’s order, a group elects, replicates and ap
     ]),
   );
   const settle = (): void => {
-    for (let moved = true; moved; ) {
+    for (let moved = true; moved;) {
       moved = false;
       for (const [id, node] of nodes) {
         if (!node.hasReady()) continue;

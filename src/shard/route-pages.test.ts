@@ -31,7 +31,7 @@ function* pages(
   view: PlacementView,
   asked: pb.GetRoutesRequest.$Properties,
 ): Generator<pb.GetRoutesResponse.$Properties> {
-  for (let pageStart: Uint8Array = new Uint8Array(0); ; ) {
+  for (let pageStart: Uint8Array = new Uint8Array(0); ;) {
     const page = view.routes({ ...asked, pageStart }, NOBODY);
     yield page;
     if (page.next === undefined || page.next === null || page.next.length === 0) return;

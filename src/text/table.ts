@@ -125,7 +125,7 @@ export async function* readTable(
   const encoding = await encodingOf(source);
   const text = decoded(source.read(), encoding);
   let start = '';
-  for (let more = true; more && start.length < START_CHARACTERS; ) {
+  for (let more = true; more && start.length < START_CHARACTERS;) {
     const { done, value } = await text.next();
     start += value ?? '';
     more = done !== true;

@@ -73,7 +73,7 @@ async function measurePause(visitor: Visitor): Promise<number> {
   const stuck = setTimeout(() => visitor.program.child.kill('SIGKILL'), STUCK_MS);
   await visitor.visit();
   let recoveredMs = performance.now();
-  for (let quick = 0; quick < QUICK_VISITS; ) {
+  for (let quick = 0; quick < QUICK_VISITS;) {
     const calledMs = performance.now();
     await visitor.visit();
     quick = performance.now() - calledMs < QUICK_MS ? quick + 1 : 0;

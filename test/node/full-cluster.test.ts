@@ -121,7 +121,7 @@ describe('a group whose disks are all full', () => {
     while (stored < 1_000 && (await put(`blob/${stored}`, 60_000)) === 'ok') stored += 1;
     expect(cluster.live().filter((node) => !node.running.core.disk.exhausted)).toHaveLength(3);
     // The nodes truncate their logs, which makes space for more.
-    for (let refusals = 0; refusals < 5; )
+    for (let refusals = 0; refusals < 5;)
       if ((await put(`blob/${stored}`, 60_000)) === 'ok') [stored, refusals] = [stored + 1, 0];
       else refusals += await cluster.run(2_000).then(() => 1);
     expect(stored * 60_000).toBeGreaterThan(0.8 * (PLENTY - resumeBytes));

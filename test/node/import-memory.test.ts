@@ -19,7 +19,7 @@ it('keeps few published or scanned runs in a cache that has space for all, and s
   const { cache } = running.core;
   expect(cache.bytes).toBeLessThanOrEqual(4 * 2 ** 20);
   let scanned = 0;
-  for (let cursor: object = { group }; scanned < runs.length; ) {
+  for (let cursor: object = { group }; scanned < runs.length;) {
     const { groups } = pb.ReadAvailabilityResponse.decode(
       await services.tickets.readAvailability(THIS_NODE, { cursors: [cursor], dates: [RUN.date!] }, Infinity),
     );

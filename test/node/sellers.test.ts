@@ -273,9 +273,7 @@ describe('a buyer', () => {
       expect(reasonOf(await act(kind, 'o-1', BOB)), kind).toBe('ORDER_NOT_FOUND');
     expect(await look('o-1', ALICE)).toBe('held');
   });
-});
 
-describe('a buyer', () => {
   it('gets no free ticket after a crash that follows the change to the mode paid', async () => {
     await onSale();
     await cluster.run(120_000); // the checkpoint of group 0 has the mode open

@@ -82,7 +82,7 @@ describe('keys', () => {
     for (const key of keys) await call(node, KEYS.put, { key, value: Buffer.alloc(60_000, key) });
     await splitKeys('k/30');
     const scanned: string[] = [];
-    for (let start: string | undefined = ''; start !== undefined; ) {
+    for (let start: string | undefined = ''; start !== undefined;) {
       const page: pb.ScanKeysResponse = await call(node, KEYS.scan, { prefix: 'k/', start });
       expect(page.pairs.length).toBeLessThan(20);
       scanned.push(...page.pairs.map(({ key }) => key));

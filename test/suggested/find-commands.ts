@@ -21,7 +21,7 @@ const WORD = /^(?:'[^']*'|"(?:\\.|[^"\\])*"|\$\([^)]*\)|\\.|[^\s'"`|&;<>()])+/;
 /** Splits the text into shell words, up to a redirection, a comment or the end of the command. */
 function shellWords(text: string): string[] {
   const words: string[] = [];
-  for (let rest = text.trimStart(); !/^(#|\d>)/.test(rest); ) {
+  for (let rest = text.trimStart(); !/^(#|\d>)/.test(rest);) {
     const [word] = WORD.exec(rest) ?? [];
     if (word === undefined) break;
     words.push(word);

@@ -5,12 +5,7 @@
 import { escapeControlsInLines } from '../../text/escape.js';
 
 export type Json =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly Json[]
-  | { readonly [name: string]: Json | undefined };
+  string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json | undefined };
 
 export function renderJson(value: Json): string {
   return `${escapeControlsInLines(JSON.stringify(value, undefined, 2))}\n`; // stringify leaves some control characters unescaped

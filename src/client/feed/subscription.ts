@@ -182,7 +182,7 @@ export class Subscription<Change> {
 
   /** Repeats a request after each temporary error, unless the feed does not follow. */
   async #outlastingOutages<T>(request: (isRetry: boolean) => Promise<T>): Promise<T> {
-    for (let backoff: Backoff | undefined; ; ) {
+    for (let backoff: Backoff | undefined; ;) {
       try {
         return await request(backoff !== undefined);
       } catch (error) {

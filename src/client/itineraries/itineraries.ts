@@ -128,7 +128,7 @@ export class Itineraries implements ItinerariesApi {
     const pages: TimetablePage[] = [];
     let at = lineKey(checkString(line, 'line'));
     const end = prefixEnd(at);
-    for (let afterTrain = ''; ; ) {
+    for (let afterTrain = ''; ;) {
       const { response, route } = await this.reads.at(
         at,
         options.read ?? 'stale',

@@ -86,7 +86,7 @@ export class HeldLock implements KvLock {
 
   async #renewUntilEnd(acquiredMs: number): Promise<void> {
     const { clock } = this.#context.env;
-    for (let sentMs: number | undefined = acquiredMs; sentMs !== undefined && !this.signal.aborted; ) {
+    for (let sentMs: number | undefined = acquiredMs; sentMs !== undefined && !this.signal.aborted;) {
       const inMs = (atMs: number): number => Math.max(0, atMs - this.#nowMs());
       this.#distrust?.cancel();
       this.#distrust = clock.after(inMs(sentMs + this.#ttlMs * TRUST_FOR), () =>

@@ -158,7 +158,7 @@ export class Kv implements KvApi {
     this.#check('scan', options);
     const { from: first, to } = boundsOf(options);
     let left = options.limit ?? Number.POSITIVE_INFINITY;
-    for (let next: string | undefined = first; next !== undefined && left > 0; ) {
+    for (let next: string | undefined = first; next !== undefined && left > 0;) {
       const from: string = next;
       if (to !== '' && !isBefore(from, to)) return;
       const limit = Math.min(left, PAGE_PAIRS);

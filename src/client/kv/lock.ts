@@ -146,7 +146,7 @@ class Waiter {
     const { env, lifetime } = this.context;
     const ticket = new Deadline(env.clock, lifetime, this.store.ttlMs);
     const leave = async (): Promise<void> => {
-      for (const backoff = new Backoff(env.random); ticket.remainingMs > 0; ) {
+      for (const backoff = new Backoff(env.random); ticket.remainingMs > 0;) {
         try {
           return await this.store.leave(this.call);
         } catch (error) {

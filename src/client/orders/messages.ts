@@ -49,7 +49,7 @@ export class Messages implements MessagesApi {
     const seen = new Set<string>();
     const nameOf = ({ buyer, order }: OutboxTask): string => `${buyer} ${order.reference}`;
     const asked = { ...options, kinds: ['messages'], givenUp: true, limit: PAGE_ORDERS } as const;
-    for (let fromMs = 0; ; ) {
+    for (let fromMs = 0; ;) {
       const { orders, unanswered } = await this.ledger.listOutbox({ ...asked, fromMs });
       const unseen = orders.filter((task) => !seen.has(nameOf(task)));
       for (const task of unseen) seen.add(nameOf(task));

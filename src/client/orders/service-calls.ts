@@ -145,7 +145,7 @@ export class ServiceCalls {
     const deadline = this.context.commandDeadline(options);
     const passed = new Set<string>();
     let refusal: RailkvError | undefined;
-    for (let begun = false; ; ) {
+    for (let begun = false; ;) {
       const address = await this.#directory
         .choose(method.path, passed, passed, deadline)
         .catch((error: unknown) => {

@@ -15,8 +15,7 @@ export interface ManyRunsOptions extends ReadCallOptions {
  * `placedFromMs` up to but not including `placedUntilMs`. The second form reads every run that had not yet arrived by `placedFromMs`.
  */
 export type ReportPeriod =
-  | { readonly date: string }
-  | { readonly placedFromMs: number; readonly placedUntilMs: number };
+  { readonly date: string } | { readonly placedFromMs: number; readonly placedUntilMs: number };
 
 /** The payments and refunds of a set of orders, summed for one currency. `paid` always equals `revenue` + `refunds` + `prepaid`. */
 export interface MoneyTotals {

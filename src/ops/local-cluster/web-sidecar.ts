@@ -12,8 +12,7 @@ import { Supervisor } from './supervisor.js';
 
 /** The URLs of the running gateway, or why it is not running. */
 export type WebReport =
-  | { readonly shop: string; readonly console: string; readonly staff: string }
-  | { readonly failure: string };
+  { readonly shop: string; readonly console: string; readonly staff: string } | { readonly failure: string };
 
 export interface WebSidecarOptions {
   readonly file: ClusterFile;

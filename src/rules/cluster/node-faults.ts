@@ -5,12 +5,7 @@
 
 /** A fault of a node that still responds. A newer node may state reasons that this list lacks. */
 export type NodeFaultReason =
-  | 'disk-hung'
-  | 'disk-slow'
-  | 'disk-full'
-  | 'disk-exhausted'
-  | 'clock'
-  | 'node-slow';
+  'disk-hung' | 'disk-slow' | 'disk-full' | 'disk-exhausted' | 'clock' | 'node-slow';
 
 /** The values of each graded ability, from best to worst. */
 const ACKNOWLEDGES = ['everything', 'no new data', 'nothing'] as const;

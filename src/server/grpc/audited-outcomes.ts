@@ -8,10 +8,10 @@ const FIELD = { outcomes: 1, sequence: 1, answer: 2, failure: 3, refusal: 3, ord
 /** @param batch an OutcomeBatch that this node has encoded */
 export function auditedOutcomes(batch: Buffer): pb.Outcome.$Properties[] {
   const outcomes: pb.Outcome.$Properties[] = [];
-  for (const each = new Fields(batch); each.next(); ) {
+  for (const each = new Fields(batch); each.next();) {
     if (each.number !== FIELD.outcomes) continue;
     const outcome: pb.Outcome.$Properties = { sequence: 0, answer: null, failure: null };
-    for (const fields = new Fields(batch, each.from, each.to); fields.next(); ) {
+    for (const fields = new Fields(batch, each.from, each.to); fields.next();) {
       const { number, from, to } = fields;
       if (number === FIELD.sequence) outcome.sequence = fields.value;
       else if (number === FIELD.answer) outcome.answer = answerOf(batch, from, to);
@@ -24,7 +24,7 @@ export function auditedOutcomes(batch: Buffer): pb.Outcome.$Properties[] {
 
 function answerOf(batch: Buffer, start: number, end: number): pb.Answer.$Properties {
   const answer: pb.Answer.$Properties = { refusal: null, order: null };
-  for (const fields = new Fields(batch, start, end); fields.next(); ) {
+  for (const fields = new Fields(batch, start, end); fields.next();) {
     const { number, from, to } = fields;
     if (number === FIELD.refusal) answer.refusal = pb.Refusal.decode(batch.subarray(from, to));
     else if (number === FIELD.order) answer.order = { soldBy: soldByOf(batch, from, to) };
@@ -33,7 +33,7 @@ function answerOf(batch: Buffer, start: number, end: number): pb.Answer.$Propert
 }
 
 function soldByOf(batch: Buffer, start: number, end: number): string {
-  for (const fields = new Fields(batch, start, end); fields.next(); )
+  for (const fields = new Fields(batch, start, end); fields.next();)
     if (fields.number === FIELD.soldBy) return batch.toString('utf8', fields.from, fields.to);
   return '';
 }

@@ -13,7 +13,7 @@ const PURCHASE_FIELD = fieldOf('purchase');
 /** Counts the commands in an encoded CommandBatch without decoding them. */
 export function countCommands(message: Buffer): number {
   let count = 0;
-  for (const fields = new Fields(message); fields.next(); ) if (fields.number === FIELD.commands) count += 1;
+  for (const fields = new Fields(message); fields.next();) if (fields.number === FIELD.commands) count += 1;
   return count;
 }
 
@@ -107,7 +107,7 @@ class CommandPeek {
     this.buyer = '';
     this.from = 0;
     this.to = 0;
-    for (const fields = this.#outer.over(from, to); fields.next(); ) {
+    for (const fields = this.#outer.over(from, to); fields.next();) {
       if (fields.number === FIELD.sequence) this.sequence = fields.value;
       else if (fields.number === FIELD.routed) this.buyer = this.#buyerIn(fields);
       else if (fields.number === FIELD.command) {
@@ -120,7 +120,7 @@ class CommandPeek {
   }
 
   #buyerIn({ from, to }: Fields): string {
-    for (const fields = this.#inner.over(from, to); fields.next(); )
+    for (const fields = this.#inner.over(from, to); fields.next();)
       if (fields.number === FIELD.buyer) return this.message.toString('utf8', fields.from, fields.to);
     return '';
   }

@@ -19,7 +19,7 @@ export async function pendingSplits({
   let { confVersion, rangeVersion } = meta.epoch;
   const { start } = meta.range;
   let { end } = meta.range;
-  for (let after = applied.index; after < last; ) {
+  for (let after = applied.index; after < last;) {
     const read = await log.readCommitted(after, last, READ_BYTES);
     if (read === undefined) break; // The replica has applied and compacted the entries meanwhile.
     for (const { index, term, type, data } of read.entries) {

@@ -93,7 +93,7 @@ function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] 
   const start = from.node.node;
   const came = new Map<string, Hop>();
   let second: NodeEntry | undefined;
-  for (let ring = [from]; ring.length > 0; ) {
+  for (let ring = [from]; ring.length > 0;) {
     const next: NodeEntry[] = [];
     let best: NodeEntry | undefined;
     let later = false;
@@ -152,7 +152,7 @@ function chainTo(
   const chain: Proposal[] = [];
   const count = (node: string): number => cluster.node(node)?.leads.size ?? 0;
   const reason = `${start} leads ${count(start)} groups and ${end} ${count(end)}`;
-  for (let node = end; node !== start; ) {
+  for (let node = end; node !== start;) {
     const hop = came.get(node);
     const group = hop === undefined ? undefined : cluster.group(hop.group);
     if (hop === undefined || group === undefined) return [];

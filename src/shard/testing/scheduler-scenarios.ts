@@ -183,7 +183,7 @@ export function bringToRest(
   timed: (round: () => void) => void = (round) => round(),
 ): Outcome {
   let rounds = 0;
-  for (let resting = false; !resting; ) {
+  for (let resting = false; !resting;) {
     let decided = 0;
     timed(() => {
       decided = sim.decide(limits).length;

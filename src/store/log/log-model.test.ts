@@ -78,7 +78,7 @@ async function check(store: NodeStore, at: number, model: Model): Promise<void> 
     model.hardState,
   ]);
   expect(model.terms.map((_, i) => log.term(model.start + 1 + i))).toEqual(model.terms);
-  for (let low = model.start + 1; low <= last(model); ) {
+  for (let low = model.start + 1; low <= last(model);) {
     let found = log.entries(low, last(model) + 1, 700);
     if (found === 'unavailable') {
       await log.fetch(low, last(model) + 1, 700);

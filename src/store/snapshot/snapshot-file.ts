@@ -44,7 +44,7 @@ export async function* decodeFrames(
       );
     throw damaged(name, 0, 'it is not a railkv snapshot file');
   }
-  for (let ended = false; !ended; ) {
+  for (let ended = false; !ended;) {
     const at = reader.at;
     const head = await reader.take(FRAME_HEAD_BYTES);
     const length = head.readUInt32BE(0);
@@ -75,7 +75,7 @@ class Reader {
 
   async take(count: number): Promise<Buffer> {
     const parts: Uint8Array[] = [];
-    for (let missing = count; missing > 0; ) {
+    for (let missing = count; missing > 0;) {
       if (!(await this.more()))
         throw damaged(this.name, this.at, `the file is truncated by at least ${missing} bytes`);
       const part = this.#rest.subarray(0, missing);

@@ -117,7 +117,7 @@ class RecencyList {
   }
 
   removeAllOf(owner: CacheOwner): void {
-    for (let entry = this.#oldest; entry !== undefined; ) {
+    for (let entry = this.#oldest; entry !== undefined;) {
       const next = entry.newer;
       if (entry.owner === owner) entry.remove();
       entry = next;

@@ -46,7 +46,7 @@ function append(bytes: Uint8Array, length: number): number {
 function compressedSize(length: number): number {
   positions.fill(0);
   let size = length;
-  for (let at = 1; at + 4 <= length; ) {
+  for (let at = 1; at + 4 <= length;) {
     const hash = Math.imul(sample.readInt32LE(at), 0x1e35a7bd) >>> (32 - HASH_BITS);
     const from = positions[hash]!;
     positions[hash] = at;

@@ -38,7 +38,7 @@ const startImages: Step = async (stage) => {
   renameSync(join(directory, 'images'), join(directory, 'data'));
   let refused: { subject: string; message: string; next: string; step: Advice }[] = [];
   nodes.startAll();
-  for (const endMs = Date.now() + STATUS_MS_MAX; Date.now() < endMs; ) {
+  for (const endMs = Date.now() + STATUS_MS_MAX; Date.now() < endMs;) {
     await sleep(10_000);
     const { code, out } = await cli.run('status', '-o', 'json');
     stage.expect(code === EXIT.attention, `railkv status has exited with ${code}`);

@@ -18,7 +18,7 @@ async function walk(stage: Stage, who: string, between = async (): Promise<void>
   const type = async (...args: readonly string[]): Promise<string> => {
     await between();
     stage.say(`$ railkv ${args.join(' ')}`);
-    for (const deadline = Date.now() + PATIENCE_MS; ; ) {
+    for (const deadline = Date.now() + PATIENCE_MS; ;) {
       const { out, err, code } = await railkv(args, { cwd: stage.directory, env }).ended;
       stage.say(`${out}${code === 0 ? '' : err}`.trimEnd());
       if (code === 0) return out;

@@ -49,7 +49,7 @@ export class BackupTransport extends SimClientTransport {
     const { runQueue } = node.clock;
     const chunks = node.services.admin.scanReplica(request as object)[Symbol.asyncIterator]();
     const close = (): void => runQueue.pass(() => void chunks.return?.().catch(() => undefined));
-    for (let silence: { cancel(): void } | undefined; ; ) {
+    for (let silence: { cancel(): void } | undefined; ;) {
       const next = await new Promise<IteratorResult<unknown>>((resolve, reject) => {
         silence?.cancel();
         // This also closes the stream of a reader that has crashed.

@@ -17,7 +17,7 @@ export async function shrink(report: Report, run: RunFlags): Promise<void> {
     return true;
   };
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < kept.length; ) {
+    for (let at = 0; at < kept.length;) {
       const fewer = [...kept.slice(0, at), ...kept.slice(at + size)];
       if (await breaks(fewer)) {
         kept = fewer;

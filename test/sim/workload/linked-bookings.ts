@@ -238,7 +238,7 @@ class Booking {
 
   /** Reads until two rounds agree, because a delayed command can move money between the reads of one round. */
   async #readAll(): Promise<Order[]> {
-    for (let last = ''; ; ) {
+    for (let last = ''; ;) {
       const orders: Order[] = [];
       for (const reference of this.#placed)
         orders.push(...[await this.#read(reference)].filter((order) => order !== undefined));

@@ -417,7 +417,7 @@ export class Passenger {
       const { reference } = bought;
       if (this.#readAlready.has(reference)) continue;
       this.#readAlready.add(reference);
-      for (let ended: Ended | undefined; ended === undefined || RETRIED.has(ended.outcome); ) {
+      for (let ended: Ended | undefined; ended === undefined || RETRIED.has(ended.outcome);) {
         const { client, name } = this.#connection(0);
         ended = await this.recorder.run(name, { type: 'readBack', reference, bought }, async () => ({
           order: await client.tickets.order(reference, { read: 'linearizable', timeoutMs: TIMEOUT_MS }),

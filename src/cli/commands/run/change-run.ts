@@ -251,7 +251,7 @@ async function followPass(
 ): Promise<RunDetail | undefined> {
   const meter = json || orders === 0 ? noProgress : startProgress(terminal, 'adjusting orders', orders);
   try {
-    for (let checked = 0, movedMs = terminal.now(); terminal.now() - movedMs < STALL_MS_MAX; ) {
+    for (let checked = 0, movedMs = terminal.now(); terminal.now() - movedMs < STALL_MS_MAX;) {
       const detail = await tickets.run(run, { ...call, read: 'linearizable' }).catch(ignoreRefusal);
       if (detail !== undefined && detail.planVersion !== planVersion) return undefined;
       const reached = detail?.effects?.checked.orders ?? checked;

@@ -62,7 +62,7 @@ export async function readSpans(
   last: number,
 ): Promise<{ spans: Span[]; faults: UnreadableObject[] }> {
   const steps: (readonly Part[])[] = [];
-  for (let end = last; end >= first; ) {
+  for (let end = last; end >= first;) {
     const { start, parts } = await stepBack(log, first, end);
     steps.push(parts);
     end = start - 1;

@@ -44,7 +44,7 @@ export function retryingTarget(target: Target, { clock, forMs, onWait }: RetryOp
   }
 
   async function retry<Result>(attempt: () => Promise<Result>): Promise<Result> {
-    for (let backoff: ReturnType<typeof newBackoff> | undefined; ; )
+    for (let backoff: ReturnType<typeof newBackoff> | undefined; ;)
       try {
         return await attempt();
       } catch (error) {
@@ -55,7 +55,7 @@ export function retryingTarget(target: Target, { clock, forMs, onWait }: RetryOp
 
   async function* list(folder: string, after?: string): AsyncGenerator<Listed> {
     let rest: TargetUnusable['rest'] = () => target.list(folder, after);
-    for (let backoff: ReturnType<typeof newBackoff> | undefined; rest !== undefined; )
+    for (let backoff: ReturnType<typeof newBackoff> | undefined; rest !== undefined;)
       try {
         for await (const entry of rest()) {
           // Starting again would now list names twice.

@@ -147,7 +147,7 @@ export class S3Target implements Target {
     start: Partial<S3.ListObjectsV2Request>,
   ): AsyncGenerator<Listed> {
     const { Bucket, Key: Prefix } = this.#object(folder);
-    for (let from = start; ; ) {
+    for (let from = start; ;) {
       const command = new this.sdk.ListObjectsV2Command({ ...from, Bucket, Prefix, Delimiter: '/' });
       const page = await this.#call('ListObjectsV2', folder, (send) => send(command)).catch(
         (error: unknown) => {

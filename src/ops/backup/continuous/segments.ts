@@ -84,7 +84,7 @@ export function encodeSegment(header: SegmentHeader, logs: readonly Uint8Array[]
 export async function readSegment(store: BackupStore, number: number): Promise<Segment> {
   const { plain: bytes, storedBytes } = await store.open(segmentName(number));
   const frames: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const start = at + LENGTH_BYTES;
     at = start + bytes.readUInt32BE(at);
     frames.push(bytes.subarray(start, at));

@@ -69,7 +69,7 @@ export class LogTail {
    */
   async begin(): Promise<Positions> {
     const { clock } = this.env;
-    for (const untilMs = clock.monotonicMs() + BEGIN_MS_MAX; ; ) {
+    for (const untilMs = clock.monotonicMs() + BEGIN_MS_MAX; ;) {
       const pass = await this.#passes.first(this.#request(new Map()));
       const groups = [...pass.table.keys()];
       const reading = new LogReading(this.client, this.#passes.nodes, pass, new Map(), async () => {});

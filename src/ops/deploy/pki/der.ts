@@ -71,7 +71,7 @@ export interface DerValue {
 /** Splits `bytes` into consecutive DER values. @throws RangeError if the last value is truncated */
 export function values(bytes: Buffer): DerValue[] {
   const found: DerValue[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const start = at;
     const tag = bytes.readUInt8(at);
     let length = bytes.readUInt8(at + 1);

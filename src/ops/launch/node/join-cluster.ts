@@ -160,7 +160,7 @@ async function register(
   const { clusterId } = await client.cluster.describe(CALL_OPTIONS);
   const taken = new Set<string>();
   let waited = 0;
-  for (let node = begun; ; ) {
+  for (let node = begun; ;) {
     const { nodeId, peer, client: clientAddress, labels, joinId } = node;
     const asked = {
       nodeId,

@@ -51,7 +51,7 @@ export function uncovered<Group extends { readonly range: KeyRange }>(
   const gaps = [];
   for (const of of groups.toSorted((a, b) => compareKeys(a.range.start, b.range.start))) {
     const { end } = of.range;
-    for (let start: Uint8Array | undefined = of.range.start; start !== undefined; ) {
+    for (let start: Uint8Array | undefined = of.range.start; start !== undefined;) {
       const next = left.at(-1);
       if (next !== undefined && next.end.length > 0 && compareKeys(next.end, start) <= 0) left.pop();
       else if (next === undefined || !overlaps(next, { start, end })) {

@@ -33,7 +33,7 @@ export async function* unappliedEntries(
   group: GroupId,
 ): AsyncGenerator<Pick<pb.GroupLog, 'entries' | 'checksum'>> {
   const log = store.log.group(group);
-  for (let after = store.state.openGroup(group).meta.applied.index; after < log.lastIndex(); ) {
+  for (let after = store.state.openGroup(group).meta.applied.index; after < log.lastIndex();) {
     const { entries, chain } =
       (await log.readCommitted(after, log.lastIndex(), READ_BYTES)) ??
       fail(`group ${group} has no entry after its checkpoint at ${after}`);

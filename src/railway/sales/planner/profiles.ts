@@ -61,7 +61,7 @@ export function firstFrom(profile: Profile, timeS: number): Boarding | undefined
 /** Returns the position of the first boarding at or after a time, or -1. @param boardings Latest first. */
 export function positionFrom(boardings: readonly Boarding[], timeS: number): number {
   let found = -1;
-  for (let low = 0, high = boardings.length - 1; low <= high; ) {
+  for (let low = 0, high = boardings.length - 1; low <= high;) {
     const middle = (low + high) >>> 1;
     if (boardings[middle]!.departureS < timeS) high = middle - 1;
     else {

@@ -118,7 +118,7 @@ function add(found: Map<number, Boarding[]>, station: number, boarding: Boarding
 function firstUntil(timesS: Int32Array, start: number, end: number, untilS: number): number {
   if (start === end || timesS[start]! <= untilS) return start;
   let low = start + 1;
-  for (let high = end; low < high; ) {
+  for (let high = end; low < high;) {
     const middle = (low + high) >>> 1;
     if (timesS[middle]! > untilS) low = middle + 1;
     else high = middle;

@@ -27,7 +27,7 @@ export async function deleteEndedRooms(
   { revision, rooms }: RoomSettingsList,
 ): Promise<void> {
   const listed = new Set(rooms.map(prefixOf));
-  for (let from = PREFIX; ; ) {
+  for (let from = PREFIX; ;) {
     const keys: string[] = [];
     for await (const { key } of kv.scan({
       from,

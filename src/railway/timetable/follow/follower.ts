@@ -79,7 +79,7 @@ export class TimetableFollower {
   }
 
   async #repeat({ everyMs, signal, onRound, onFailure }: RunOptions): Promise<void> {
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const result = await this.round().catch((error: unknown) => ({ error }));
       if (signal.aborted) return;
       let delayMs = everyMs;

@@ -208,7 +208,7 @@ class DayMatcher {
     );
     for (const first of this.runs.filter((run) => !ofPublished.has(run))) {
       const series: Evidence[] = [];
-      for (let run: PublishedRun | undefined = first; run !== undefined; ) {
+      for (let run: PublishedRun | undefined = first; run !== undefined;) {
         const [next, ...others]: Evidence[] = shifted.get(run) ?? [];
         if (next === undefined || others.length > 0 || series.includes(next)) break;
         series.push(next);

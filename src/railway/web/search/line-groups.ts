@@ -89,7 +89,7 @@ export class LineGroups {
 function covering(groups: readonly FollowedGroup[], line: string): FollowedGroup[] {
   const found: FollowedGroup[] = [];
   const end = prefixEnd(lineKey(line));
-  for (let key = lineKey(line); key.length > 0 && compareKeys(key, end) < 0; ) {
+  for (let key = lineKey(line); key.length > 0 && compareKeys(key, end) < 0;) {
     const group = groups.find(({ route: { range } }) => inRange(key, range.start, range.end));
     if (group === undefined) return [];
     found.push(group);

@@ -107,7 +107,7 @@ export class SeatMirror implements DateContents {
 
   async #poll(nodeId: string, groups: readonly FollowedGroup[]): Promise<void> {
     for (const group of groups) group.isPolling = true;
-    for (let left = groups; left.length > 0; ) {
+    for (let left = groups; left.length > 0;) {
       const [dates, sentMs] = [this.dates.all, this.gateway.clock.monotonicMs()];
       const pages = await this.#read(nodeId, left, dates, ({ cursor }) => cursor, POLL);
       for (const [group, page] of pages) {

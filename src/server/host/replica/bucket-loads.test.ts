@@ -70,7 +70,7 @@ it('keeps each turn short while many buckets are decoded at once', async () => {
   const owner = { state, machine: { adopt }, halt: expect.unreachable };
   const buckets = Array.from({ length: LOADS_MAX }, (_, at) => `run${at}`);
   const loaded = new BucketLoads(owner, new LoadQueue(), clock).load(buckets, true);
-  for (let isWaiting = true; isWaiting; ) {
+  for (let isWaiting = true; isWaiting;) {
     const beforeMs = nowMs;
     isWaiting = await turns.pass();
     // The first pass also includes the turn in which the loads began.

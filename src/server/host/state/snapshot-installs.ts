@@ -251,7 +251,7 @@ export class SnapshotInstalls {
   ): Promise<FirstSnapshotResult> {
     const { group, replicaId } = request;
     const { env, host } = this.node;
-    for (let attempts = 0; ; ) {
+    for (let attempts = 0; ;) {
       if (replicaId < this.store.leastReplica(group)) return 'removed'; // a tombstone was written meanwhile
       if (host.get(group) !== undefined) return 'ended'; // a split created the replica meanwhile
       const sources = [...preferredSources, ...nodesHosting(this.node, group)];

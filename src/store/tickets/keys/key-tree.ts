@@ -117,7 +117,7 @@ export class KeyTree {
    * @param after If it is 0, the result has the existing keys. Otherwise it has the keys and tombstones with a higher revision.
    */
   *plainKeys(from: string, to: string, after = 0): Generator<TreeEntry> {
-    for (let entry = this.first(from, after, to); entry !== undefined; ) {
+    for (let entry = this.first(from, after, to); entry !== undefined;) {
       if (after > 0 || entry.sweepMs === 0) yield entry;
       // The key's request records follow it, and there may be millions. This seeks past all of them.
       entry = this.first(`${entry.key.slice(0, componentEnd(entry.key, 0) - 1)}\x01`, after, to);
@@ -131,7 +131,7 @@ export class KeyTree {
 
   /** The plain key that expires first. The tree must have a key with an expiry. */
   firstToExpire(): string {
-    for (let node = this.#root; ; ) {
+    for (let node = this.#root; ;) {
       const at = node.expiresMs.indexOf(earliest(node.expiresMs));
       if (node.level === 0) return node.keys[at]!;
       node = this.#child(node, at);

@@ -10,12 +10,7 @@ export const CLOSING = 3;
 export const PAID = 4;
 export const UNPAID = 5;
 export type MoneyState =
-  | typeof NO_PRICE
-  | typeof DUE
-  | typeof OPEN
-  | typeof CLOSING
-  | typeof PAID
-  | typeof UNPAID;
+  typeof NO_PRICE | typeof DUE | typeof OPEN | typeof CLOSING | typeof PAID | typeof UNPAID;
 
 export const MONEY_WORDS: Readonly<Record<MoneyState, string>> = {
   [NO_PRICE]: 'unpaid', // shown only if an order without a price received a payment

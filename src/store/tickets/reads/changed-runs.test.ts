@@ -27,7 +27,7 @@ function published(): LineIndex {
 
 function reloaded(index: LineIndex, rows: Map<string, Uint8Array>): LineIndex {
   index.flush((key, value) => (value ? rows.set(key, value) : rows.delete(key)));
-  for (const steps = LineIndex.adopt(index.bucket, rows, rowOf); ; ) {
+  for (const steps = LineIndex.adopt(index.bucket, rows, rowOf); ;) {
     const step = steps.next();
     if (step.done) return step.value;
   }

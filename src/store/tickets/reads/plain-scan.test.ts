@@ -149,7 +149,7 @@ describe.each([
     for (let at = 0; at < all.length; at += 500) await keys.put(...all.slice(at, at + 500));
     await keys.checkpoint();
     const found: string[] = [];
-    for (let from: string | undefined = ''; from !== undefined; ) {
+    for (let from: string | undefined = ''; from !== undefined;) {
       const { pairs = [], more } = await keys.scan({ from, limit: 600 });
       found.push(...(pairs ?? []).map(({ key }) => key ?? ''));
       from = more === true ? `${found.at(-1)}\0` : undefined;
@@ -162,7 +162,7 @@ describe.each([
     for (let number = 100; number < 150; number += 1)
       await keys.change({ kvPut: { key: `${number}`, value } });
     const pages: string[][] = [];
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const names = await keys.names({ from: `${pages.at(-1)?.at(-1) ?? ''}\0`, limit: 1_000 });
       more = names.pop() === true;
       pages.push(names.map(String));

@@ -24,7 +24,7 @@ export interface ExpiryQueue {
  */
 export function sweepExpired(records: SweptRecords, queue: ExpiryQueue, nowMs: number, max: number): number {
   let forgottenMs = 0;
-  for (let swept = 0; swept < max; ) {
+  for (let swept = 0; swept < max;) {
     const top = queue.peek(nowMs);
     if (top === undefined || top.atMs >= nowMs) break;
     queue.pop();

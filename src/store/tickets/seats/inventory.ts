@@ -82,7 +82,7 @@ export class Inventory {
           if (!taken.isClear(seat, segment, segment + 1)) displaced[segment]! += 1;
         continue;
       }
-      for (let start = taken.setUntil(seat, 0, segments); start < segments; ) {
+      for (let start = taken.setUntil(seat, 0, segments); start < segments;) {
         const end = taken.clearUntil(seat, start, segments);
         gaps.add(seat, start, end);
         start = taken.setUntil(seat, end, segments);

@@ -76,7 +76,7 @@ export class Gateways {
       ...(key && { 'idempotency-key': key }),
     };
     const request = { method: body ? 'POST' : 'GET', headers, body: body ? JSON.stringify(body) : '' };
-    for (let broken = 0; ; ) {
+    for (let broken = 0; ;) {
       const url = `http://${this.addresses[(gateway + broken) % this.addresses.length]}/v1${path}`;
       const response = await send({ what, url, ...request });
       // The gateway closes a connection with 408 and no body if this process stalls between connecting and sending.

@@ -64,7 +64,7 @@ export class People {
     buyer.isEarly = first.state === 'early';
     buyer.sees(`joined ${buyer.isEarly ? 'before' : 'after'} the opening`);
     let askedMs = Date.now();
-    for (let standing = first; ; ) {
+    for (let standing = first; ;) {
       const { state, place, waitSeconds, pollSeconds = 1 } = standing;
       if (state === 'waiting' && buyer.place === undefined)
         buyer.sees(`place ${place}, about ${waitSeconds} s to wait`);

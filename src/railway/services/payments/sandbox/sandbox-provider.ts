@@ -72,7 +72,7 @@ export class SandboxProvider implements PaymentProvider {
   }
 
   async *list(sinceMs: number): AsyncGenerator<ProviderPayment> {
-    for (let after = ''; ; ) {
+    for (let after = ''; ;) {
       const answer = await withRetries(this.clock, () =>
         this.#call('GET', `payments?since=${sinceMs}&after=${after}`),
       );

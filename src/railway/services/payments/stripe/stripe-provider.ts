@@ -258,7 +258,7 @@ export class StripeProvider implements PaymentProvider {
       created: { gte: Math.max(0, Math.floor(sinceMs / 1_000)) },
       limit: PAGE_SIZE,
     };
-    for (let after = {}; ; ) {
+    for (let after = {}; ;) {
       const { data, has_more } = await withRetries(this.clock, () =>
         this.#call('read events', () => this.#stripe.events.list({ ...query, ...after })),
       );
