@@ -121,7 +121,7 @@ it("describes each ticket by its own state on the buyer's pages", async () => {
   );
   expect(page).toMatch(/ANNA Refunded .*BENN Changed .*CARL Checked /);
   expect(page).toContain(
-    'Paid ¥1,659.00 Used for the new tickets −¥500.00 Refunded −¥600.70 Total after refunds ¥558.30',
+    'Paid ¥1,659.00 Used for the new tickets −¥500.00 Refund on its way −¥600.70 Total after refunds ¥558.30',
   );
   expect(page).toMatch(/Tickets changed · •••• BENN · ¥47.70 .*Tickets refunded · •••• ANNA · ¥553.00/);
   expect(page).not.toMatch(/Refund tickets|Change tickets/);

@@ -1,5 +1,5 @@
 /**
- * One row for each command of the store: who may send it, which cluster level it needs, how a retry is treated, and which run or
+ * One row for each command of the store: who may send it, how a retry is treated, and which run or
  * key it addresses. Routing, admission, authorisation and auditing read only this table. The validation and the handler of each
  * command are in store/tickets/commands/command-table.ts. A member of `Command.body` that lacks either row does not compile.
  */
@@ -20,7 +20,6 @@ import {
   STAFF,
 } from './roles.js';
 import type { Work } from './services.js';
-import { FIRST_LEVEL, LEVEL_OF } from './versions.js';
 
 type Command = pb.Command.$Properties;
 type Maybe<T> = T | null | undefined;
@@ -34,8 +33,6 @@ interface CommandRules {
   readonly roles: Roles;
   /** The action as a verb phrase, which completes the error message "a ROLE may not ...". */
   readonly does: string;
-  /** The cluster level that introduced the command. Leaders reject it below that level, and so do replicas in older entries. */
-  readonly level: number;
   /** `settle` if the command frees resources or resolves an unknown outcome, because admission control never rejects those. */
   readonly work: Extract<Work, 'sale' | 'settle'>;
   /**
@@ -88,8 +85,8 @@ const ON_ORDER = {
   id: ({ order }: pb.Confirm.$Properties) => order?.orderId,
 } as const;
 
-const BY_BUYER = { ...ON_ORDER, roles: SALES, level: FIRST_LEVEL, retry: 'idempotent' } as const;
-const BY_SERVICE = { ...ON_ORDER, roles: SERVICES, level: LEVEL_OF.ledger, retry: 'withoutId' } as const;
+const BY_BUYER = { ...ON_ORDER, roles: SALES, retry: 'idempotent' } as const;
+const BY_SERVICE = { ...ON_ORDER, roles: SERVICES, retry: 'withoutId' } as const;
 const ON_RUN = { audited: true, work: 'sale', retry: 'recorded', run: ofRun } as const;
 const BY_RAILWAY = { ...ON_RUN, roles: PUBLISHERS } as const;
 
@@ -97,7 +94,6 @@ const WRITES_KEY = {
   roles: KEY_WRITERS,
   does: 'write plain keys',
   audited: false,
-  level: FIRST_LEVEL,
   work: 'sale',
   retry: 'recorded',
   key: ({ key }: { readonly key?: string | null }) => key,
@@ -120,7 +116,6 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
     roles: SALES,
     does: 'buy',
     audited: false,
-    level: FIRST_LEVEL,
     work: 'sale',
     retry: 'recorded',
     forOthers: true,
@@ -135,7 +130,6 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   confirm: { ...BY_BUYER, does: 'confirm holds' },
   kvTxn: {
     ...WRITES_KEY,
-    level: LEVEL_OF.revisions,
     key: (txn) => txnKeys(txn)[0],
     keys: txnKeys,
     addsData: ({ success, failure }) => [...(success ?? []), ...(failure ?? [])].some(operationAddsData),
@@ -148,19 +142,17 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
     ...ON_ORDER,
     roles: COUNTER_SELLERS,
     does: 'extend holds',
-    level: LEVEL_OF.ownPayments,
     retry: 'recorded',
   },
   unpaid: { ...BY_SERVICE, does: 'close payments' },
   moneyBack: { ...BY_SERVICE, does: 'record refund results' },
-  transfer: { ...BY_SERVICE, does: 'transfer tickets', level: LEVEL_OF.links },
-  review: { ...BY_SERVICE, does: 'store waivers', level: LEVEL_OF.facts },
-  linked: { ...BY_SERVICE, does: 'settle links', level: LEVEL_OF.links },
+  transfer: { ...BY_SERVICE, does: 'transfer tickets' },
+  review: { ...BY_SERVICE, does: 'store waivers' },
+  linked: { ...BY_SERVICE, does: 'settle links' },
   getOutcome: {
     roles: SENDERS,
     does: 'settle request ids',
     audited: false,
-    level: FIRST_LEVEL,
     work: 'settle',
     retry: 'harmless',
     forOthers: true,
@@ -171,31 +163,28 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   publish: {
     ...BY_RAILWAY,
     does: 'publish trains',
-    level: FIRST_LEVEL,
     retry: 'harmless',
     addsData: () => true,
   },
-  setSale: { ...BY_RAILWAY, does: 'open and close sales', level: FIRST_LEVEL },
-  amend: { ...BY_RAILWAY, does: 'amend and cancel trains', level: LEVEL_OF.lifeCycle, retry: 'idempotent' },
-  setRunning: { ...BY_RAILWAY, does: 'report delays', level: LEVEL_OF.lifeCycle },
-  setBlock: { ...BY_RAILWAY, does: 'block and release seats', level: LEVEL_OF.lifeCycle },
-  suspend: { ...BY_RAILWAY, does: 'suspend and resume trains', level: LEVEL_OF.corrections },
+  setSale: { ...BY_RAILWAY, does: 'open and close sales' },
+  amend: { ...BY_RAILWAY, does: 'amend and cancel trains', retry: 'idempotent' },
+  setRunning: { ...BY_RAILWAY, does: 'report delays' },
+  setBlock: { ...BY_RAILWAY, does: 'block and release seats' },
+  suspend: { ...BY_RAILWAY, does: 'suspend and resume trains' },
   checked: {
     ...ON_RUN,
     roles: STAFF,
     does: 'check tickets',
-    level: LEVEL_OF.lifeCycle,
     id: ({ orderId }) => orderId,
   },
   undoCheck: {
     ...ON_RUN,
     roles: CLERKS,
     does: 'undo ticket checks',
-    level: LEVEL_OF.facts,
     id: ({ orderId }) => orderId,
   },
-  seal: { ...ON_RUN, roles: OPERATORS, does: 'seal runs', level: LEVEL_OF.lifeCycle },
-  retire: { ...ON_RUN, roles: OPERATORS, does: 'retire runs', level: LEVEL_OF.lifeCycle },
+  seal: { ...ON_RUN, roles: OPERATORS, does: 'seal runs' },
+  retire: { ...ON_RUN, roles: OPERATORS, does: 'retire runs' },
 };
 
 export const COMMAND_KINDS = Object.keys(COMMANDS) as readonly CommandKind[];

@@ -1,6 +1,5 @@
 /** The methods that `Forwarding.Forward` carries, and its limit. */
 import { ADMIN, CHANGES, KV, PLACEMENT, queryName, type Rpc, TICKETS } from './services.js';
-import { FORWARDED_READS_PROTOCOL, FORWARDED_RUNS_PROTOCOL, FORWARDING_PROTOCOL } from './versions.js';
 
 /** The limit of a forwarded request or response. It is half of the smallest limit that a message between nodes can have. */
 export const FORWARDED_BYTES_MAX = 512 * 1_024;
@@ -19,15 +18,21 @@ const READS = [
   TICKETS.getOrder,
 ];
 
-const rowsFor = (protocol: number, methods: readonly Rpc[]) =>
-  methods.map((method) => [queryName(method), { ...method, protocol }] as const);
+/** The reads that a node of the previous release does not accept. */
+const NEW_READS = [TICKETS.listRuns, TICKETS.getRun];
 
-/**
- * The methods that can be forwarded, by their names in a ForwardRequest, each with the peer protocol that it needs. Forward and the
- * typed calls are not among them, so a call takes one hop.
- */
-export const FORWARDABLE: ReadonlyMap<string, Rpc & { readonly protocol: number }> = new Map([
-  ...rowsFor(FORWARDING_PROTOCOL, [TICKETS.execute, ADMIN.changeGroup, ...Object.values(OF_LEADER)]),
-  ...rowsFor(FORWARDED_READS_PROTOCOL, READS),
-  ...rowsFor(FORWARDED_RUNS_PROTOCOL, [TICKETS.listRuns, TICKETS.getRun]),
-]);
+const METHODS: readonly Rpc[] = [
+  TICKETS.execute,
+  ADMIN.changeGroup,
+  ...Object.values(OF_LEADER),
+  ...READS,
+  ...NEW_READS,
+];
+
+/** The methods that can be forwarded, by their names in a ForwardRequest. Forward and the typed calls are not, so a call takes one hop. */
+export const FORWARDABLE: ReadonlyMap<string, Rpc> = new Map(
+  METHODS.map((method) => [queryName(method), method]),
+);
+
+export const isNewlyForwardable = (name: string): boolean =>
+  NEW_READS.some((method) => queryName(method) === name);

@@ -475,7 +475,6 @@ export const MONITORING = {
 export const PEER = {
   exchange: bidi('Peer/Exchange', pb.PeerFrame, pb.PeerFrame, BETWEEN_NODES),
   pullSnapshot: serverStream('Peer/PullSnapshot', pb.PullSnapshotRequest, pb.SnapshotChunk, BETWEEN_NODES),
-  pullPlacement: unary('Peer/PullPlacement', pb.PullPlacementRequest, pb.PlacementDelta, BETWEEN_NODES),
   pullPlacementParts: serverStream(
     'Peer/PullPlacementParts',
     pb.PullPlacementRequest,

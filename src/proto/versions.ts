@@ -6,21 +6,12 @@
 // --- peer protocol ---
 
 /**
- * The range of peer protocol versions that this program supports.
- * - 1: Raft messages, heartbeats, digests and group reports.
- * - 2: statistics that nodes send to the leader of group 0 (node_report, figures), and the placement steps that this leader sends
- *   to nodes (the field `orders`, which is unrelated to ticket orders).
- * - 3: calls that a node forwards for a client, and their results.
- * - 4: forwarded reads, which a node needs to serve typed calls for the groups that it does not host.
- * - 5: the cancellation of forwarded calls. Forwarded reads of the change feed no longer count towards the limit for commands.
+ * The range of peer protocol versions that this program supports. Versions 1 to 4 belonged to the releases before 0.9.
+ * - 5: Raft messages, heartbeats, digests, reports, placement steps, and forwarded calls with their cancellation.
  * - 6: forwarded reads of runs, with which a typed purchase finds a train that no search offers.
  */
-const PROTOCOL_MIN = 1;
-const PROTOCOL_MAX = 6;
-export const FORWARDING_PROTOCOL = 3;
-export const FORWARDED_READS_PROTOCOL = 4;
-export const CANCELLATION_PROTOCOL = 5;
-export const FORWARDED_RUNS_PROTOCOL = 6;
+export const PREVIOUS_PROTOCOL = 5;
+const PROTOCOL = 6;
 
 // --- log entries ---
 
@@ -62,6 +53,9 @@ export const FORWARDED_RUNS_PROTOCOL = 6;
  *   A suspension and its end give every live order a new revision, and a sold order that an amendment ends stays until it is archived.
  *   A hold can be extended, and an order stores its seller's own reference and amount. Replays and refusals show the order as it is now.
  *   A request id that the caller chose is recorded for a day, and a generated one expires at the time that it contains.
+ *   The entries that expire holds write no event rows any more.
+ *
+ * Every release writes format 1 for timers and digest points, and 2 or 10 for splits, so these numbers also name a kind of entry.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -78,6 +72,7 @@ export const LIFE_CYCLE_ENTRY_FORMAT = 12;
 export const CORRECTIONS_ENTRY_FORMAT = 13;
 export const REVISIONS_ENTRY_FORMAT = 14;
 export const LINKS_ENTRY_FORMAT = 15;
+export const LOCKS_ENTRY_FORMAT = 16;
 export const SHARED_GROUPS_ENTRY_FORMAT = 17;
 export const FACTS_ENTRY_FORMAT = 18;
 export const DISRUPTIONS_ENTRY_FORMAT = 19;
@@ -115,6 +110,7 @@ export const ENTRY_FORMAT_MAX = 23;
  *   The settings can list the trusted agencies. A line stores the date until which it serves each station.
  * - 17: the commands of level 32.
  */
+export const LOWERING_PLACEMENT_FORMAT = 15;
 export const REDRAWING_PLACEMENT_FORMAT = 16;
 export const PLACEMENT_FORMAT = 17;
 
@@ -137,8 +133,8 @@ export const ROWS_FORMAT = 1;
 /** The format of a replica's state when it is sent to another node or written to a file. There has been only one. */
 export const STATE_FORMAT = 1;
 /**
- * The formats of a node's data directory: its files, tables and records. A directory has the lowest format that covers its
- * contents.
+ * The formats of a node's data directory: its files, tables and records. A node raises an older directory to 16 when it
+ * opens it.
  * - 1: the initial format.
  * - 2: records of a recovery from lost quorum.
  * - 3: rows shared by several orders.
@@ -157,30 +153,11 @@ export const STATE_FORMAT = 1;
  * - 16: the cluster level is at least 31, or the node has taken part in a recovery that changes key ranges.
  * - 17: the cluster level is at least 32.
  */
-export const FIRST_DIRECTORY_FORMAT = 1;
-export const RECOVERIES_DIRECTORY_FORMAT = 2;
-export const SHARED_ROWS_DIRECTORY_FORMAT = 3;
-export const LEDGER_DIRECTORY_FORMAT = 4;
-export const KEY_TREE_DIRECTORY_FORMAT = 5;
-export const TERMS_DIRECTORY_FORMAT = 6;
-export const LIFE_CYCLE_DIRECTORY_FORMAT = 7;
-export const CORRECTIONS_DIRECTORY_FORMAT = 8;
-export const REVISIONS_DIRECTORY_FORMAT = 9;
-export const LINKS_DIRECTORY_FORMAT = 10;
-export const LOCKS_DIRECTORY_FORMAT = 11;
-export const SHARED_GROUPS_DIRECTORY_FORMAT = 12;
-export const FACTS_DIRECTORY_FORMAT = 13;
-export const DISRUPTIONS_DIRECTORY_FORMAT = 14;
-export const PARTIES_DIRECTORY_FORMAT = 15;
-export const REDRAWING_DIRECTORY_FORMAT = 16;
-export const BOOKS_DIRECTORY_FORMAT = 17;
+export const FLOOR_DIRECTORY_FORMAT = 16;
 export const DIRECTORY_FORMAT = 17;
 /** The lowest format of a directory whose node knows of this cluster level. Every new level needs a new directory format. */
-export function directoryFormatOf(level: number): number {
-  if (level < LEVEL_OF.markedDirectories) return FIRST_DIRECTORY_FORMAT;
-  if (level < LEVEL_OF.redrawing) return PARTIES_DIRECTORY_FORMAT;
-  return level < LEVEL_OF.safeDefaults ? REDRAWING_DIRECTORY_FORMAT : DIRECTORY_FORMAT;
-}
+export const directoryFormatOf = (level: number): number =>
+  level > FLOOR_LEVEL ? DIRECTORY_FORMAT : FLOOR_DIRECTORY_FORMAT;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -208,10 +185,7 @@ export const RUN_INDEX_FORMAT = 1;
  */
 export const MANIFEST_FORMAT = 17;
 /** A cluster whose level is held can return to the older release, which must then be able to restore its snapshots. */
-export function manifestFormatOf(level: number): number {
-  if (level < LEVEL_OF.ttlRestarts) return 15;
-  return level < LEVEL_OF.safeDefaults ? 16 : MANIFEST_FORMAT;
-}
+export const manifestFormatOf = (level: number): number => (level > FLOOR_LEVEL ? MANIFEST_FORMAT : 16);
 /**
  * The formats of a recovery plan. A plan has the lowest format that covers its contents.
  * - 1: each group continues from one replica.
@@ -238,6 +212,8 @@ export const NODE_RECORD_FORMAT = 1;
  * level.
  */
 export const FIRST_LEVEL = 1;
+/** The level of the previous release. This program reads what every level stored, but writes only from this one on. */
+export const FLOOR_LEVEL = 31;
 
 /** The newest entry formats that each level allows, starting with level 1. */
 const LEVELS: readonly { readonly entry: number; readonly placement: number }[] = [
@@ -341,8 +317,8 @@ export interface Versions {
 }
 
 export const VERSIONS: Versions = {
-  protocolMin: PROTOCOL_MIN,
-  protocolMax: PROTOCOL_MAX,
+  protocolMin: PREVIOUS_PROTOCOL,
+  protocolMax: PROTOCOL,
   level: LEVELS.length,
 };
 

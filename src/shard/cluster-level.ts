@@ -4,12 +4,10 @@
  */
 
 import type { pb } from '../proto/index.js';
-import { formatsOf, levelFromWire } from '../proto/versions.js';
-import { UNLESS_HELD } from '../rules/cluster/level-hold.js';
-import type { PlacedNode } from './descriptor.js';
+import { levelFromWire, VERSIONS } from '../proto/versions.js';
+import { needsNewLevel } from '../rules/cluster/level-hold.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
-import { placementFormatOf } from './placement-entry.js';
 import type { PlacementState } from './placement-state.js';
 
 /** The version and the highest supported level that a node has reported. */
@@ -66,19 +64,11 @@ export function checkJoinLevel(
   );
 }
 
-/** Returns a refusal if the command needs an entry format that the cluster level does not allow yet. */
+/** Returns a refusal if a node of the previous release, which the level still admits, could not apply the command. */
 export function refusedAt(
   level: number,
-  command: pb.PlacementCommand.$Properties,
-  nodes: readonly PlacedNode[],
-  recoveryEpoch: number,
+  { changeRoom }: pb.PlacementCommand.$Properties,
 ): PlacementRefusal | undefined {
-  // Lost nodes keep the level from rising, so a recovery plan checks the versions of the nodes for a redrawing itself.
-  if (command.raiseLevel != null || command.reportGroups?.redraw) return undefined;
-  if (placementFormatOf(command, recoveryEpoch) <= formatsOf(level).placement) return undefined;
-  const members = nodes.filter(({ state }) => state !== 'removed').map(({ node }) => node);
-  return refuse(
-    'VERSION_TOO_OLD',
-    `the cluster is at level ${level}, which does not support this command: it is enabled automatically once each of ${members.join(', ')} runs a version that supports it, ${UNLESS_HELD}`,
-  );
+  if (level >= VERSIONS.level || !changeRoom?.replace) return undefined;
+  return refuse('VERSION_TOO_OLD', needsNewLevel('replacing a waiting room'));
 }

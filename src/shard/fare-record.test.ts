@@ -1,8 +1,6 @@
 /** Tests the record of which lines have fares, through the state machine of group 0. */
 import { expect, it } from 'vitest';
 import { pb } from '../proto/index.js';
-import { LEVEL_OF } from '../proto/versions.js';
-import { refusedAt } from './cluster-level.js';
 import { PLACEMENT_BUCKET } from './descriptor.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { apply, bootstrapped, line, MemoryBucket, machineOn } from './testing/machine.js';
@@ -54,10 +52,4 @@ it('advances the revision only if the record changes', () => {
   for (let times = 0; times < 2; times += 1)
     apply(machine, { recordFares: { report: { withFares: ['a'] } } });
   expect(machine.revision).toBe(before + 1);
-});
-
-it('is not proposed until every node can apply it', () => {
-  const command = { recordFares: { forget: ['a'] } };
-  expect(refusedAt(LEVEL_OF.fareRecord - 1, command, [], 0)?.reason).toBe('VERSION_TOO_OLD');
-  expect(refusedAt(LEVEL_OF.fareRecord, command, [], 0)).toBeUndefined();
 });

@@ -26,11 +26,7 @@ export interface LeaderReport {
   readonly ackQuorum: number;
   readonly leader: ReplicaId;
   readonly term: Term;
-  /** For a group without an intent: the replica that an administrator has asked to be the leader, or 0. */
-  readonly preferred: ReplicaId;
-  /** For a group without an intent: the number of voters that an administrator wants after adding or removing some, or 0. */
-  readonly wanted: number;
-  /** True if the group can get its first intent, because the cluster level allows it and no change is in progress. */
+  /** True if the group has no intent yet, because an old release created it. */
   readonly migrate: boolean;
   /** A request in the group's own log that group 0 has yet to adopt. */
   readonly direct: GroupRequest | undefined;
@@ -48,8 +44,6 @@ export function hasChanges(held: PlacedGroup, led: LeaderReport): boolean {
     held.leader.term < led.term ||
     led.migrate ||
     led.direct !== undefined ||
-    (led.preferred !== 0 && held.replicas[0]?.replica !== led.preferred) ||
-    (led.wanted !== 0 && held.wantedReplicas !== led.wanted) ||
     held.epoch.rangeVersion < led.epoch.rangeVersion ||
     (led.splitKey !== undefined &&
       held.epoch.rangeVersion === led.epoch.rangeVersion &&
@@ -75,8 +69,6 @@ export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): 
     ackQuorum: led.ackQuorum,
     leaderReplicaId: led.leader,
     leaderTerm: led.term,
-    preferredReplicaId: led.preferred,
-    wantedReplicas: led.wanted,
     ...(led.migrate && { migrate: true }),
     ...(led.direct && { direct: requestToWire(led.direct) }),
     ...((born !== undefined || held === undefined) && { range: { ...led.range } }),

@@ -3,9 +3,8 @@ import type { pb } from '../proto/index.js';
 import { replicaId } from '../raft/ids.js';
 import { FIRST_LINE_GROUP, groupFromWire, groupToWire, type PlacedGroup } from './descriptor.js';
 import { ackQuorumToKeep } from './kept-ack-quorum.js';
-import { encodePlacementEntry } from './placement-entry.js';
 import type { PlacementMachine } from './placement-machine.js';
-import { apply, ENVELOPE, registered } from './testing/machine.js';
+import { apply, registered } from './testing/machine.js';
 
 const GROUP = FIRST_LINE_GROUP;
 
@@ -74,13 +73,5 @@ describe('the ack quorum of a group that was recovered from lost quorum', () => 
     expect(ackQuorumToKeep(undefined, report(5, 1, ['n1'], 1), 2)).toBe(2);
     expect(ackQuorumToKeep(undefined, { ...report(5, 1, ['n1'], 1), group: 0 }, 2)).toBe(0);
     expect(ackQuorumToKeep(undefined, { ...report(5, 1, [], 1) }, 2)).toBe(0);
-  });
-
-  it('is written only by entries in a format that older versions reject', () => {
-    const said = report(5, 1, ['n2'], 1);
-    const formatOf = (reports: pb.GroupReport.$Properties[]): number | undefined =>
-      encodePlacementEntry({ reportGroups: { reports } }, ENVELOPE)[1];
-    expect(formatOf([said])).toBe(1);
-    expect(formatOf([said, { ...said, keptAckQuorum: 2 }])).toBe(2);
   });
 });

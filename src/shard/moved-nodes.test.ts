@@ -1,9 +1,7 @@
 /** Machines that come back: with another disk at the addresses they had, or with their disk at other addresses. */
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
-import { LEVEL_OF } from '../proto/versions.js';
 import { marksOf } from './driver/node-marks.js';
-import { encodePlacementEntry, placementFormatOf } from './placement-entry.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { DEFAULT_SETTINGS } from './placement-settings.js';
 import {
@@ -76,37 +74,27 @@ describe('a machine that comes back with an empty disk', () => {
 });
 
 describe('a node with new addresses', () => {
-  const marks = (machine: PlacementMachine, report: pb.NodeReport.$Properties, level: number) => {
+  const marks = (machine: PlacementMachine, report: pb.NodeReport.$Properties) => {
     const latestReports = { node: (id: string) => (id === 'n2' ? { report, atMs: 0 } : undefined) };
     const times = { nowMs: 0, sinceMs: 0, wallMs: ENVELOPE.timeMs };
-    return marksOf(machine.view.nodes(), latestReports, DEFAULT_SETTINGS, times, level);
+    return marksOf(machine.view.nodes(), latestReports, DEFAULT_SETTINGS, times);
   };
   const moved = { peerAddress: '10.9.0.1:7101', clientAddress: '10.9.0.1:7201' };
 
-  it('is updated once the cluster level supports address changes', () => {
+  it('is updated', () => {
     const machine = bootstrapped();
-    expect(marks(machine, moved, LEVEL_OF.moves - 1)).toEqual([]);
-    const found = marks(machine, moved, LEVEL_OF.moves);
+    const found = marks(machine, moved);
     expect(found).toEqual([expect.objectContaining({ nodeId: 'n2', ...moved })]);
     apply(machine, { markNodes: { marks: found } });
     expect(machine.view.node('n2')).toMatchObject({ ...moved, health: 'up', state: 'active' });
-    expect(marks(machine, moved, LEVEL_OF.moves)).toEqual([]);
+    expect(marks(machine, moved)).toEqual([]);
   });
 
   it('keeps its addresses if it reports none or invalid ones', () => {
     const machine = bootstrapped();
     const { revision } = machine;
-    expect(marks(machine, { peerAddress: '' }, LEVEL_OF.moves)).toEqual([]);
+    expect(marks(machine, { peerAddress: '' })).toEqual([]);
     apply(machine, { markNodes: { marks: [{ nodeId: 'n2', health: 0, peerAddress: 'a\u0000b' }] } });
     expect(machine.revision).toBe(revision);
-  });
-
-  it('needs an entry format that older versions do not accept', () => {
-    const mark = { nodeId: 'n2', health: 0 };
-    expect(placementFormatOf({ markNodes: { marks: [mark] } })).toBe(2);
-    expect(placementFormatOf({ markNodes: { marks: [{ ...mark, ...moved }] } })).toBe(3);
-    expect(placementFormatOf({ joinNode: { inPlace: true } })).toBe(3);
-    expect(placementFormatOf({ setNodeState: { lost: true } })).toBe(2);
-    expect(encodePlacementEntry({ joinNode: { clusterId: 'c1' } }, ENVELOPE)[1]).toBe(2);
   });
 });

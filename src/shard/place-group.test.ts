@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LEVEL_OF } from '../proto/versions.js';
 import { describeRange } from '../rules/cluster/boundary.js';
-import { refusedAt } from './cluster-level.js';
-import { registrationAt } from './placement-entry.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { apply, bootstrapped, line } from './testing/machine.js';
 
@@ -40,16 +37,5 @@ describe('lines that share groups', () => {
   it('are at most 64', () => {
     expect(register(bootstrapped(), 'ab', 64).kind).toBe('registered');
     expect(register(bootstrapped(), 'ab', 65)).toMatchObject({ reason: 'INVALID_REQUEST' });
-  });
-
-  it.each([1, LEVEL_OF.sharedGroups - 1])('are refused at level %i', (level) => {
-    const refusal = (linesPerGroup: number) =>
-      refusedAt(
-        level,
-        { registerLines: registrationAt(level, { lines: [line('a')], linesPerGroup }) },
-        [],
-        0,
-      );
-    expect([refusal(1), refusal(2)?.reason]).toEqual([undefined, 'VERSION_TOO_OLD']);
   });
 });

@@ -6,7 +6,7 @@ import { lineKey, plainKey, runKey } from '../proto/keys.js';
 import { PLACEMENT_FORMAT } from '../proto/versions.js';
 import { overlaps } from '../rules/cluster/range-map.js';
 import { PLACEMENT_BUCKET, placementGroup } from './descriptor.js';
-import { encodePlacementEntry, placementFormatOf, registrationAt } from './placement-entry.js';
+import { encodePlacementEntry, storedRegistration } from './placement-entry.js';
 import { PlacementView } from './placement-view.js';
 import { anyCommand } from './testing/commands.js';
 import {
@@ -115,11 +115,9 @@ describe('registering lines', () => {
     const again = machineOn(bucket);
     again.adopt(PLACEMENT_BUCKET, bucket.rows);
     expect(again.findStations({ stations: ['munich'] }).stations).toMatchObject([{ station: { code: 'M' } }]);
-    expect(placementFormatOf({ registerLines })).toBe(4);
-    expect(placementFormatOf({ registerLines: registrationAt(6, registerLines) })).toBe(1);
   });
 
-  it('keeps the date until which a line serves a station over a restart, and stores none below its level', () => {
+  it('keeps the date until which a line serves a station over a restart', () => {
     const bucket = new MemoryBucket();
     const machine = machineOn(bucket);
     apply(machine, { bootstrap: BOOTSTRAP });
@@ -131,11 +129,9 @@ describe('registering lines', () => {
     again.adopt(PLACEMENT_BUCKET, bucket.rows);
     expect(again.listLines('2030-01-01').lines?.[0]?.withdrawn).toBeUndefined();
     expect(again.listLines('2030-01-02').lines?.[0]?.withdrawn).toBe(true);
-    expect(placementFormatOf({ registerLines })).toBe(16);
-    expect(registrationAt(30, registerLines).lines?.[0]?.stations).toEqual([{ code: 'M', name: 'M' }]);
   });
 
-  it('keeps a city over a restart and a registration without one, and stores none below its level', () => {
+  it('keeps a city over a restart and a registration without one', () => {
     const bucket = new MemoryBucket();
     const machine = machineOn(bucket);
     apply(machine, { bootstrap: BOOTSTRAP });
@@ -148,17 +144,14 @@ describe('registering lines', () => {
     };
     const registerLines = { lines: [{ line: 'a', stations: [station] }] };
     apply(machine, { registerLines });
-    apply(machine, { registerLines: registrationAt(18, registerLines) });
+    apply(machine, { registerLines: { lines: [{ line: 'a', stations: [{ code: 'P', name: 'Pasing' }] }] } });
     machine.flush();
     const again = machineOn(bucket);
     again.adopt(PLACEMENT_BUCKET, bucket.rows);
     expect(again.findStations({ stations: ['muenchen'], wider: true }).stations).toMatchObject([{ station }]);
-    expect(
-      [18, 19].map((level) => placementFormatOf({ registerLines: registrationAt(level, registerLines) })),
-    ).toEqual([1, 8]);
   });
 
-  it('keeps translations over a restart, and encodes an entry below their level as if it had none', () => {
+  it('keeps translations over a restart', () => {
     const plain = { code: 'K', name: 'Köln', also: ['Cologne'], city: 'K', cityListed: true };
     const translations = [
       { language: 'en', text: 'Cologne' },
@@ -169,18 +162,12 @@ describe('registering lines', () => {
       pb.RegisterLinesRequest.decode(
         pb.RegisterLinesRequest.encode({ lines: [{ line: 'a', stations: [each] }] }).finish(),
       );
-    const commandAt = (level: number): pb.PlacementCommand.$Properties => ({
-      registerLines: registrationAt(level, requestOf({ ...station, sharedNames: ['Köln'] })),
-    });
-    expect(encodePlacementEntry(commandAt(29), ENVELOPE)).toEqual(
-      encodePlacementEntry({ registerLines: requestOf(plain) }, ENVELOPE),
-    );
-    expect(placementFormatOf(commandAt(30))).toBe(15);
+    const registerLines = storedRegistration(requestOf({ ...station, sharedNames: ['Köln'] }));
     const bucket = new MemoryBucket();
     const machine = machineOn(bucket);
     apply(machine, { bootstrap: BOOTSTRAP });
-    apply(machine, commandAt(30));
-    apply(machine, commandAt(29));
+    apply(machine, { registerLines });
+    apply(machine, { registerLines: requestOf(plain) });
     machine.flush();
     const again = machineOn(bucket);
     again.adopt(PLACEMENT_BUCKET, bucket.rows);

@@ -2,9 +2,7 @@
 import { expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
 import { salesToWire } from '../proto/placement-names.js';
-import { LEVEL_OF } from '../proto/versions.js';
 import { roomOfRun } from '../rules/orders/rooms.js';
-import { refusedAt } from './cluster-level.js';
 import { PLACEMENT_BUCKET } from './descriptor.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { PlacementView } from './placement-view.js';
@@ -107,12 +105,6 @@ it('reaches the nodes that have no replica of group 0', () => {
   }
 });
 
-it('is not proposed until every node supports it', () => {
-  const command = { changeRoom: { create: ROOM } };
-  expect(refusedAt(LEVEL_OF.rooms - 1, command, [], 0)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
-  expect(refusedAt(LEVEL_OF.rooms, command, [], 0)).toBeUndefined();
-});
-
 it.each([
   ['after the opening', 200_000, 20_000_000, ENDS_MS + 19_800_000],
   ['across the opening', 50_000, 300_000, ENDS_MS + 200_000],
@@ -141,9 +133,6 @@ it.each<[pb.ChangeRoomRequest.$Properties, number, string]>([
   const machine = paid();
   create(machine, { opensMs: 100_000 });
   expect(applyAt(machine, { changeRoom }, timeMs)).toMatchObject({ message: expect.stringContaining(text) });
-  expect(refusedAt(LEVEL_OF.roomTimes - 1, { changeRoom }, [], 0)).toMatchObject({
-    reason: 'VERSION_TOO_OLD',
-  });
 });
 
 it('postpones and extends a paused room once, even if the commands are repeated', () => {
@@ -176,8 +165,6 @@ it('adds a run once, and takes it from the room of its service date until its ow
   expect([idOf('N1', 0), idOf('N2', 0), idOf('N1', ENDS_MS)]).toEqual(['spring', 'eve', 'eve']);
   create(machine, { id: 'later', date: '2027-02-02' });
   expect(cover(machine, [NIGHT], 'later')).toMatchObject({ message: expect.stringContaining('room spring') });
-  const command = { changeRoom: { cover: { id: 'spring', runs: [NIGHT] } } };
-  expect(refusedAt(LEVEL_OF.roomRuns - 1, command, [], 0)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
 });
 
 it.each([{ line: 'other' }, { train: '' }, { train: 'x'.repeat(300) }, { date: '2027-02-30' }])(

@@ -22,7 +22,7 @@ import {
   testEnv,
   value,
 } from './testing/world.js';
-import { groupBucket, ordersRow } from './tickets/buckets.js';
+import { groupBucket } from './tickets/buckets.js';
 
 describe('the identity of a directory', () => {
   test('each start raises the incarnation, durably', async () => {
@@ -40,7 +40,7 @@ describe('the identity of a directory', () => {
     disk.crash();
     const { payload } = await SlotFile.open(disk, 'identity');
     expect(Buffer.from(payload).toString()).toBe(
-      `{"cluster":"c1","node":"n1","format":1,"incarnation":1,"lives":[${identity.bootIds[0]}],"starts":[${identity.starts[0]}]}`,
+      `{"cluster":"c1","node":"n1","format":16,"incarnation":1,"lives":[${identity.bootIds[0]}],"starts":[${identity.starts[0]}]}`,
     );
     expect(await NodeStore.identityOf(disk)).toStrictEqual(identity);
   });
@@ -71,28 +71,28 @@ describe('the identity of a directory', () => {
     expect((await openNode(disk)).incarnation).toBe(2);
   });
 
-  test('a quorum recovery raises the directory format, because an older binary would take its records for corruption', async () => {
+  test('an old directory is raised to the floor when it is opened', async () => {
     const disk = await newDisk();
-    const store = await openNode(disk);
-    expect(store.identity.format).toBe(1);
-    await store.giveUp(2, { epoch: 1, id: 'a1', lostNodes: ['n2'], successor: 2 ** 32 + 1 });
+    const file = await SlotFile.open(disk, 'identity');
+    await file.write(Buffer.from('{"cluster":"c1","node":"n1","format":2,"incarnation":4}'));
+    await file.close();
+    await openNode(disk);
     disk.crash();
-    expect(await NodeStore.identityOf(disk)).toMatchObject({ format: 2, incarnation: 1 });
-    expect((await openNode(disk)).identity).toMatchObject({ format: 2, incarnation: 2 });
+    expect(await NodeStore.identityOf(disk)).toMatchObject({ format: 16, incarnation: 5 });
   });
 
-  test('the directory format is raised before orders share a row, because an older binary would take the run for corrupt', async () => {
+  test('the directory format is raised before a row of the newest level is written or received', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     const state = await newGroup(store, metaOf(2, 'jinghu'));
     await append(store, 2, entries(2, 9, 1), hard(1, 1, 9));
-    await state.load(run('jinghu'));
+    await state.load(groupBucket(2));
     const write = async (row: string, index: number): Promise<number> => {
-      state.put(run('jinghu'), row, value('a row'));
+      state.put(groupBucket(2), row, new Uint8Array());
       await state.checkpoint({ index, term: 1 }, {});
       return (await NodeStore.identityOf(disk)).format;
     };
-    expect(await write('rann\0\0order\0\0', 5)).toBe(1);
+    expect(await write('a', 5)).toBe(16);
     const order: string[] = [];
     disk.hooks = {
       ...PROMPT_HOOKS,
@@ -101,45 +101,12 @@ describe('the identity of a directory', () => {
         PROMPT_HOOKS.schedule(operation, complete);
       },
     };
-    expect(await write(ordersRow(0), 6)).toBe(3);
-    expect(await write(ordersRow(1), 7)).toBe(3);
-    expect(order).toEqual(['identity', 'state', 'state']);
+    expect([await write('b', 6), order]).toEqual([17, ['identity', 'state']]);
 
     const other = await newDisk();
-    const received = await (await openNode(other)).stageSnapshot(2, 1, stream(await collect(state)));
-    expect(received.kind).toBe('staged');
-    expect((await NodeStore.identityOf(other)).format).toBe(3);
+    await (await openNode(other)).stageSnapshot(2, 1, stream(await collect(state)));
+    expect((await NodeStore.identityOf(other)).format).toBe(17);
   });
-
-  test.each([
-    ['a price', 'm', 4],
-    ['refund terms', 't', 6],
-    ['an amended run', 'y', 7],
-    ['a suspended run', 'z', 8],
-    ['a revision', 'v', 9],
-    ['a link', 'n', 10],
-    ['a waiver', 'f', 13],
-    ['a forced change', 'u', 14],
-    ['the queue of a lock', 'q', 11],
-    ['a shared group', 's', 12],
-  ])(
-    'the directory format is raised before an order has %s, which an older binary would lose',
-    async (_, row, format) => {
-      const disk = await newDisk();
-      const store = await openNode(disk);
-      const state = await newGroup(store, metaOf(2, 'jinghu'));
-      await append(store, 2, entries(2, 9, 1), hard(1, 1, 9));
-      const bucket = groupBucket(2);
-      await state.load(bucket);
-      state.put(bucket, row, new Uint8Array());
-      await state.checkpoint({ index: 5, term: 1 }, {});
-      expect((await NodeStore.identityOf(disk)).format).toBe(format);
-
-      const other = await newDisk();
-      await (await openNode(other)).stageSnapshot(2, 1, stream(await collect(state)));
-      expect((await NodeStore.identityOf(other)).format).toBe(format);
-    },
-  );
 
   test('a transient read error ends the process or the start, and marks no replica as damaged', async () => {
     const disk = await newDisk();

@@ -6,11 +6,7 @@
 import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
-import {
-  directoryFormatOf,
-  RECOVERIES_DIRECTORY_FORMAT,
-  REDRAWING_DIRECTORY_FORMAT,
-} from '../proto/versions.js';
+import { directoryFormatOf } from '../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
 import type { KeyRange } from '../rules/cluster/range-map.js';
 import { DirectoryWatch } from './directory/directory-watch.js';
@@ -120,15 +116,6 @@ export class NodeStore {
   noteLevel(level: number): void {
     const format = directoryFormatOf(level);
     if (format > this.identity.format) void this.parts.identity.raiseFormat(format);
-  }
-
-  /** Makes the releases before 0.9 refuse the directory, because they cannot apply a recovery that changes key ranges. */
-  allowRedrawing(): Promise<void> {
-    return this.parts.identity.raiseFormat(REDRAWING_DIRECTORY_FORMAT);
-  }
-
-  get allowsRedrawing(): boolean {
-    return this.identity.format >= REDRAWING_DIRECTORY_FORMAT;
   }
 
   /** The boot records of the cluster's nodes. */
@@ -357,7 +344,6 @@ export class NodeStore {
    */
   async takeOver(group: GroupId, takeover: Takeover): Promise<LogIndex> {
     this.parts.tombstones.set(group, takeover.successor);
-    await this.parts.identity.raiseFormat(RECOVERIES_DIRECTORY_FORMAT);
     const { index, record } = await takeOver(this.log, this.state, group, takeover);
     this.parts.recoveries.set(group, record);
     return index;
@@ -373,7 +359,6 @@ export class NodeStore {
       this.parts.damaged.add(group);
       this.state.closeGroup(group);
     }
-    await this.parts.identity.raiseFormat(RECOVERIES_DIRECTORY_FORMAT);
     await giveUp(this.log, group, replica, recovery);
     this.log.disown(group);
     this.parts.recoveries.set(group, { epoch, id, lostNodes, takeover: undefined });

@@ -2,11 +2,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { planHash, type RunDetail } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
-import { REDELIVERY_MS } from '../../src/server/host/outbox/group-dispatcher.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
-import { notAfter } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
@@ -37,13 +34,6 @@ const buy = (passenger: string) =>
   shop.railkv.tickets.buy({ ...JOURNEY, train: RUN.train, class: 'second', passengers: [passenger] });
 const wait = (ms: number): Promise<void> =>
   cluster.finish(new Promise((resolve) => shop.clock.after(ms, resolve)));
-
-const laterStops = async () =>
-  (await read()).stops.map((stop) => ({
-    ...stop,
-    arrivalS: stop.arrivalS + 60,
-    departureS: stop.departureS + 60,
-  }));
 
 async function adjusted(): Promise<RunDetail> {
   for (;;) {
@@ -88,82 +78,21 @@ describe('cancelling a run', () => {
     expect(await reasonOf(shop.place('late'))).toBe('RUN_CANCELLED');
   });
 
-  it('is refused while a notification service is connected that does not know amendments', async () => {
+  it('is not given to a service of a release that is too old', async () => {
     await start();
     const stream = cluster.leaderOf(group)!.services.owed.follow(() => {});
-    const hello = pb.FollowRequest.encode({ kinds: [pb.OwedKind.OWED_KIND_MESSAGES], name: 'old' }).finish();
-    stream.take(pb.FollowRequest.decode(hello));
-    expect(await reasonOf(shop.railkv.tickets.cancelRun(STORM))).toBe('VERSION_TOO_OLD');
-    stream.end();
+    const hello = pb.FollowRequest.create({
+      kinds: [pb.OwedKind.OWED_KIND_MESSAGES],
+      name: 'old',
+      level: 30,
+    });
+    expect(() => stream.take(hello)).toThrow('upgrade the service');
+    expect(cluster.leaderOf(group)!.running.core.outbox.consumers.all.size).toBe(0);
     expect(await reasonOf(shop.railkv.tickets.cancelRun(STORM))).toBe('done');
   });
-
-  it('gives its notifications only to services that know amendments, and the other ones to any', async () => {
-    await start({ sales: 'notify' });
-    const bought = await cluster.finish(Promise.all(Array.from({ length: 20 }, (_, at) => buy(`p${at}`))));
-    await cluster.finish(shop.railkv.tickets.amend({ ...STORM, baseVersion: 1, stops: await laterStops() }));
-    await adjusted();
-    const unaffected = await cluster.finish(buy('later'));
-    const subscribe = (name: string, level: number, room: number) => {
-      const received: pb.OwedOrder.$Properties[] = [];
-      const stream = cluster.leaderOf(group)!.services.owed.follow(({ orders }) => received.push(...orders!));
-      const send = (request: pb.FollowRequest.$Properties): void =>
-        stream.take(pb.FollowRequest.decode(pb.FollowRequest.encode(request).finish()));
-      send({ kinds: [pb.OwedKind.OWED_KIND_MESSAGES], name, level, room });
-      return { send, references: () => received.map(({ order }) => order?.reference) };
-    };
-
-    const old = subscribe('old', 0, 100);
-    await wait(1_000);
-    expect(old.references()).toEqual([unaffected.reference]);
-    // A retry pass that meets a service without credit must wait for it, and not skip to the next pass.
-    const current = subscribe('current', LEVEL_OF.lifeCycle, 2);
-    await cluster.run(2 * REDELIVERY_MS + 5_000);
-    current.send({ room: 100 });
-    await wait(1_000);
-    expect(current.references()).toEqual(expect.arrayContaining(bought.map(({ reference }) => reference)));
-    expect(new Set(old.references())).toEqual(new Set([unaffected.reference]));
-  });
-
-  it('is refused below its cluster level, as are sale times, by the SDK and by the leader', async () => {
-    await start({ versions: { ...VERSIONS, level: LEVEL_OF.lifeCycle - 1 } });
-    expect(await reasonOf(shop.railkv.tickets.cancelRun(STORM))).toBe('VERSION_TOO_OLD');
-    expect(await reasonOf(shop.railkv.tickets.setSaleTimes(RUN, { opensMs: 1 }))).toBe('VERSION_TOO_OLD');
-    for (const body of [{ amend: { ...STORM, cancel: true } }, { setSale: { run: RUN, sale: {} } }]) {
-      const command = { requestId: 'r', notAfterMs: notAfter(cluster.time.nowMs), ...body };
-      expect((await cluster.execute(group, command)).failure?.reason).toBe('VERSION_TOO_OLD');
-    }
-  });
 });
 
-describe('a suspension', () => {
-  it('is refused below its cluster level, as is backdating, by the SDK and by the leader', async () => {
-    await start({ versions: { ...VERSIONS, level: LEVEL_OF.corrections - 1 } });
-    const { tickets } = shop.railkv;
-    expect(await reasonOf(tickets.suspendRun(STORM))).toBe('VERSION_TOO_OLD');
-    expect(await reasonOf(tickets.backdate({ run: RUN, version: 2, sinceMs: 1 }))).toBe('VERSION_TOO_OLD');
-    for (const body of [
-      { suspend: { ...STORM, action: 1 } },
-      { amend: { run: RUN, backdatedVersion: 2, sinceMs: 1 } },
-    ]) {
-      const command = { requestId: 'r', notAfterMs: notAfter(cluster.time.nowMs), ...body };
-      expect((await cluster.execute(group, command)).failure?.reason).toBe('VERSION_TOO_OLD');
-    }
-  });
-
-  it('is refused while an older service is connected, but can be ended', async () => {
-    await start();
-    const { tickets } = shop.railkv;
-    await cluster.finish(tickets.suspendRun(STORM));
-    const request = { kinds: [pb.OwedKind.OWED_KIND_MONEY], name: 'old', level: LEVEL_OF.corrections - 1 };
-    cluster
-      .leaderOf(group)!
-      .services.owed.follow(() => undefined)
-      .take(pb.FollowRequest.decode(pb.FollowRequest.encode(request).finish()));
-    await cluster.finish(tickets.resumeRun(RUN));
-    expect(await reasonOf(tickets.suspendRun(STORM))).toBe('VERSION_TOO_OLD');
-  });
-});
+describe('a suspension', () => {});
 
 describe('an amendment', () => {
   it('replaces cached offers, and is listed with its hash', async () => {

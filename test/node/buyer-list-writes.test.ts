@@ -9,7 +9,6 @@ import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
 
 const LIST = 'railkv/orders/ann/0';
-const LEVEL_OF_0_8 = 30;
 
 let cluster: Cluster;
 let client: RailkvClient;
@@ -37,21 +36,6 @@ it('a retry succeeds after a split and a restart, and does not undo a later writ
   const { swapped, value = [] } = await swap(null, 'A');
   expect([swapped, Buffer.from(value).toString()]).toEqual([false, 'AB']);
   expect(cluster.nodes.flatMap((node) => [...node.damaged()])).toEqual([]);
-});
-
-it('a write from before an upgrade keeps its recorded result', async () => {
-  await start({ ...VERSIONS, level: LEVEL_OF_0_8 });
-  const first = await swap(null, 'A');
-  for (const node of cluster.nodes) {
-    await cluster.finish(node.stop());
-    node.install(VERSIONS);
-    await cluster.finish(node.start());
-  }
-  const isRaised = () => cluster.live().every((node) => node.running.core.view.level === VERSIONS.level);
-  await cluster.until(isRaised, 'the level is raised');
-  await swap('A', 'AB');
-  expect(await swap(null, 'A')).toEqual({ ...first, replayed: true });
-  expect(await cluster.finish(client.kv.settle(LIST, 'A'))).toMatchObject({ outcome: 'done' });
 });
 
 it('a write that has run is never reported as not done', async () => {

@@ -5,7 +5,6 @@ import { isSnapshotFile } from '../../src/ops/backup/manifest.js';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
 import { pb } from '../../src/proto/index.js';
 import { trainKey } from '../../src/proto/keys.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { findOrphans } from '../../src/railway/services/payments/orphans.js';
 import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -50,17 +49,6 @@ it('twenty snapshots during linked sales and splits have no orphan', async () =>
     ).toMatchObject({ state: 'sold' });
     expect(await next.finish(findOrphans(store, store, 0))).toEqual([]);
   }
-});
-
-it('below the cluster level, each group is saved at its own index without a warning', async () => {
-  const { cluster } = await trainOnSale({ versions: { ...VERSIONS, level: LEVEL_OF.backup - 1 } });
-  onTestFinished(() => cluster.shutDown());
-  const { directory, whyInexact } = await saveFiles(cluster, await connect(cluster, 'operator'));
-  expect(whyInexact).toBeUndefined();
-  expect((await verifyDirectory(JOB, directory)).manifest).toMatchObject({
-    exact: false,
-    groups: { length: 3 },
-  });
 });
 
 it('if a node has dropped the pinned log, the exported groups are the snapshot', async () => {

@@ -1,6 +1,5 @@
 /** Tests delays, and the closing of a sale, on three whole nodes through the SDK. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { pb } from '../../src/proto/index.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -41,16 +40,10 @@ it('a delay reaches offers and orders, also if the leader dies', async () => {
   expect((await offers())[0]).not.toHaveProperty('delay');
 });
 
-it('a delay is refused if a number is invalid, or while a notification service is too old', async () => {
+it('a delay is refused if a number is invalid', async () => {
   const report = (arrivalS: number) =>
     cluster.finish(shop.railkv.tickets.setDelays(RUN, { stops: [{ arrivalS, departureS: 0 }] }));
   await expect(report(Number.NaN)).rejects.toMatchObject({ reason: 'INVALID_REQUEST' });
-  const hello = pb.FollowRequest.encode({ kinds: [pb.OwedKind.OWED_KIND_MESSAGES], name: 'old' }).finish();
-  cluster
-    .leaderOf(group)!
-    .services.owed.follow(() => {})
-    .take(pb.FollowRequest.decode(hello));
-  await expect(report(60)).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
 });
 
 it('a sale opens and closes in a quiesced group, whose log does not move meanwhile', async () => {

@@ -4,14 +4,13 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
-import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
+import { VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
 import { pruneBuyerLists } from '../../src/railway/services/orders/list-pruning.js';
 import { DifferenceBook } from '../../src/railway/services/payments/difference-book.js';
 import { LOG_KEPT_MS_MAX } from '../../src/rules/retention.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
-import { notAfter } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 const OPERATOR = { id: 'dora', role: 'operator' } as const;
@@ -211,18 +210,5 @@ describe('a conditional delete', () => {
     });
     expect(await keys()).toEqual([]);
     expect(await shop.finish(kv.compareAndDelete('railkv/k', ''))).toMatchObject({ swapped: false });
-  });
-
-  it('is refused below its cluster level, by the SDK and by the leader', async () => {
-    await start({ ...VERSIONS, level: LEVEL_OF.lifeCycle - 1 });
-    await expect(shop.finish(shop.railkv.kv.compareAndDelete('k', 'v'))).rejects.toMatchObject({
-      reason: 'VERSION_TOO_OLD',
-    });
-    const command = {
-      requestId: 'r',
-      notAfterMs: notAfter(cluster.time.nowMs),
-      kvCompareAndSet: { key: 'k', remove: true },
-    };
-    expect((await cluster.execute(KEYS_GROUP, command)).failure?.reason).toBe('VERSION_TOO_OLD');
   });
 });

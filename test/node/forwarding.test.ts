@@ -7,7 +7,6 @@ import type { AuditLine } from '../../src/edge/identity/audit.js';
 import { FORWARDED_BYTES_MAX } from '../../src/proto/forwarding.js';
 import { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
-import { VERSIONS } from '../../src/proto/versions.js';
 import { CALLS_MAX } from '../../src/server/forwarding/forwarder.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
@@ -96,16 +95,6 @@ describe('a client that is cut off from the leader only', () => {
     cluster.network.cut(CLIENTS, (await cluster.waitForLeader(0)).id);
     await expect(cluster.finish(client.operations.setSettings({}))).resolves.toBeDefined();
   });
-
-  it('cannot write through nodes that speak an older peer protocol, and writes again after the healing', async () => {
-    const client = await start({ versions: { ...VERSIONS, protocolMax: 2 } });
-    cluster.network.cut(CLIENTS, leader.id);
-    await expect(buy(client, 'p0')).rejects.toThrow();
-    await expect(buy(client, 'p1')).rejects.toThrow('accepts no forwarded calls');
-    cluster.network.heal();
-    await buy(client, 'p2', 10_000);
-    expect(await soldOf(cluster, client, OFFER.run)).toBe(1);
-  });
 });
 
 describe('the leader', () => {
@@ -136,7 +125,7 @@ describe('the leader', () => {
       role: 'buyer',
       timeoutMs: 1_000,
     };
-    follower.running.core.versions.send(leader.id, { forwardedCalls: [call] });
+    follower.running.core.transport.send(leader.id, { forwardedCalls: [call] });
     await cluster.run(100);
     expect(lines).toMatchObject([
       { caller: 'bob', act: 'Placement/SetMaintenance', result: 'PERMISSION_DENIED' },
@@ -145,14 +134,14 @@ describe('the leader', () => {
 
   it('does not run a call that was meant for an earlier process', async () => {
     await start();
-    const sent = vi.spyOn(follower.running.core.versions, 'send');
+    const sent = vi.spyOn(follower.running.core.transport, 'send');
     await cluster.finish(forward(RAILWAY, closeSale()));
     const [, frame] = sent.mock.calls.find(([, { forwardedCalls }]) => forwardedCalls)!;
     leader.kill();
     await cluster.finish(leader.start());
     await cluster.run(3_000);
     const executed = vi.spyOn(leader.services.tickets, 'execute');
-    expect(follower.running.core.versions.send(leader.id, frame)).toBe(true);
+    expect(follower.running.core.transport.send(leader.id, frame)).toBe(true);
     await cluster.run(1_000);
     expect(executed).not.toHaveBeenCalled();
   });

@@ -3,12 +3,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { KvScanOptions, RailkvClient } from '../../src/client/index.js';
 import { plainKey } from '../../src/proto/keys.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { describeRange } from '../../src/rules/cluster/boundary.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
-import { ask, OPERATOR } from '../sim/operators.js';
 import { apply, planned } from '../sim/recover.js';
 import { connect } from '../sim/split-world.js';
 import { lose } from './answered-sales.js';
@@ -19,7 +17,6 @@ let client: RailkvClient;
 afterEach(() => cluster.shutDown());
 
 const KEYS = [...'abcdefghijklmnopqrstuvwxyz'];
-const OLD = { ...VERSIONS, level: LEVEL_OF.keyRanges - 1 };
 
 /** Each key is put with itself as its value. */
 async function withKeys(options: Partial<ClusterOptions> = {}, keys = KEYS): Promise<void> {
@@ -127,25 +124,6 @@ describe('a split of plain keys', () => {
     for (const group of [PLAIN_GROUP, child]) await cluster.waitForLeader(group);
     expect(await cluster.finish(scan(await connect(cluster, 'auditor')))).toEqual(KEYS);
   });
-
-  it('is refused until every node is upgraded, and then finds the keys of the older version', async () => {
-    await withKeys({ versions: OLD });
-    for (const node of cluster.nodes) {
-      await expect(splitAt(PLAIN_GROUP, 'm')).rejects.toMatchObject({
-        reason: 'VERSION_TOO_OLD',
-        message: expect.stringContaining(
-          `a split of plain keys needs the cluster to be at level ${LEVEL_OF.keyRanges}`,
-        ),
-      });
-      await cluster.finish(node.stop());
-      node.install(VERSIONS);
-      await cluster.finish(node.start());
-    }
-    const isRaised = () => cluster.live().every((node) => node.running.core.view.level === VERSIONS.level);
-    await cluster.until(isRaised, 'the level is raised');
-    expect(await splitAt(PLAIN_GROUP, 'm')).toBeGreaterThan(PLAIN_GROUP);
-    expect(await cluster.finish(scan(client))).toEqual(KEYS);
-  });
 });
 
 describe('a scan', () => {
@@ -211,15 +189,5 @@ describe('placement', () => {
     expect(first).toMatch(/^plain keys before "railkv\/contact\/[a-h]"$/);
     expect(second).toMatch(/^plain keys from "railkv\/contact\/[a-h]"/);
     expect(await cluster.finish(scan(client))).toEqual(CONTACTS);
-  });
-
-  it('orders no split of plain keys below the level that has it', async () => {
-    await withKeys({ versions: OLD }, CONTACTS);
-    await load((key) => client.kv.put(key, 'v'));
-    const { checkers } = await ask(cluster, (operations) =>
-      operations.explainGroup(OPERATOR, { group: PLAIN_GROUP }, Number.POSITIVE_INFINITY),
-    );
-    expect(JSON.stringify(checkers)).toContain('while the cluster is being upgraded');
-    expect(await held()).toEqual(['plain keys']);
   });
 });

@@ -1,7 +1,6 @@
 /** Tests that time, and not new writes, deletes the tombstones and request records of plain keys. */
 
 import { afterEach, expect, it } from 'vitest';
-import { VERSIONS } from '../../src/proto/versions.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
@@ -79,11 +78,4 @@ it('a full group drops its tombstones after a minute, but no request record earl
   await cluster.run(MINUTE);
   expect(leftovers()).toEqual(Array(3).fill('0 tombstones, some records'));
   await expect(cluster.finish(catchUp(cursor))).rejects.toMatchObject({ reason: 'CURSOR_EXPIRED' });
-});
-
-it('a cluster below level 31 sweeps only with its commands', async () => {
-  const kv = await withKeys({ versions: { ...VERSIONS, level: 30 } });
-  await cluster.finish(kv.deletePrefix('seen/'));
-  await skip(2 * DAY);
-  expect(leftovers()).toEqual(Array(3).fill('600 tombstones, some records'));
 });

@@ -3,7 +3,6 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runCli } from '../../src/cli/program.js';
 import { FakeTerminal } from '../../src/cli/testing/fakes.js';
 import { trainKey } from '../../src/proto/keys.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
@@ -85,10 +84,4 @@ it('rejects an unknown or empty zone or line', async () => {
   expect(await railkv('leaders prefer a --line hills')).toContain('the cluster has no line hills');
   expect(await railkv('leaders prefer a --line ')).toContain('the line is empty');
   expect(await railkv('leaders show')).toContain('no zone is preferred');
-});
-
-it('rejects a preference until every node is upgraded', async () => {
-  cluster.shutDown();
-  cluster = await Cluster.start({ seed: 1, versions: { ...VERSIONS, level: LEVEL_OF.leaderZones - 1 } });
-  expect(await railkv('leaders prefer a')).toContain('upgrade every node');
 });

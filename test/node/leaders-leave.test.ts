@@ -146,7 +146,7 @@ it('a change ends with its term, even if its node leads again before the next ti
     await cluster.until(() => to.replica(group)!.isCurrentLeader, `${to.id} leads`);
   }
   advance.mockRestore();
-  expect(changes.hasUnrecorded(group)).toBe(true);
+  expect(changes.size).toBe(1);
   changes.tick();
-  expect(changes.hasUnrecorded(group)).toBe(false);
+  expect(changes.size).toBe(0);
 });

@@ -2,26 +2,21 @@
 import { afterEach, expect, it } from 'vitest';
 import type { LinkOptions, Order, RailkvClient } from '../../src/client/index.js';
 import { withoutPassengers } from '../../src/ops/backup/archiver.js';
-import { pb } from '../../src/proto/index.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { formatOrderReference } from '../../src/rules/orders/order-reference.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
-import { notAfter } from '../sim/sample-commands.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
 
 let cluster: Cluster;
-let group: number;
 let client: RailkvClient;
 
 afterEach(() => cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
-  ({ cluster, group } = await onSale({ sales: 'notify', ...options }));
+  ({ cluster } = await onSale({ sales: 'notify', ...options }));
   client = await connect(cluster, 'alice');
 }
 
-const TOO_OLD = { reason: 'VERSION_TOO_OLD' };
 const on = (train: string): string => formatOrderReference({ ...runOf(train), orderId: 'o' });
 
 function hold(train: string, fare: number, options: LinkOptions = {}): Promise<Order> {
@@ -103,44 +98,4 @@ it('a prepayment becomes revenue only when its waiter is served', async () => {
   });
   await cluster.run(6_000);
   expect(await books()).toMatchObject({ received: 100, prepaid: 0, revenue: 100, waiting: 0, sold: 1 });
-});
-
-it('links are refused below their cluster level', async () => {
-  await start({ versions: { ...VERSIONS, level: LEVEL_OF.links - 1 } });
-  await expect(holdFirstLeg()).rejects.toMatchObject(TOO_OLD);
-  await expect(
-    cluster.finish(client.ledger.linked(on('G1'), { reference: on('G3'), amount: 0 })),
-  ).rejects.toMatchObject(TOO_OLD);
-});
-
-it('an older service gets no task for a linked order, cannot change it, and blocks new ones', async () => {
-  await start();
-  await holdFirstLeg();
-  await hold('G7', 150);
-  const payAsOld = async (train: string) => {
-    const paid = { order: { run: runOf(train), orderId: 'o' }, payment: 'p', amount: 150, currency: 'CNY' };
-    const command = pb.Command.encode({ notAfterMs: notAfter(cluster.time.nowMs), paid }).finish();
-    const { tickets } = cluster.leaderOf(group)!.services;
-    return (
-      await cluster.finish(
-        tickets.execute(
-          { id: 'alice', role: 'service' },
-          { routed: { group }, command },
-          notAfter(cluster.time.nowMs),
-        ),
-      )
-    ).answer;
-  };
-  expect(await payAsOld('G1')).toMatchObject({ refusal: TOO_OLD });
-  expect(await payAsOld('G7')).toMatchObject({ order: { state: 'sold' } });
-  await pay('G1', 150);
-
-  const tasks: pb.OwedOrder.$Properties[] = [];
-  const kinds = [pb.OwedKind.OWED_KIND_MONEY, pb.OwedKind.OWED_KIND_MESSAGES];
-  const stream = cluster.leaderOf(group)!.services.owed.follow(({ orders }) => tasks.push(...orders!));
-  stream.take(pb.FollowRequest.create({ kinds, name: 'old', level: LEVEL_OF.rooms, room: 10 }));
-  await cluster.run(2_000);
-  expect(tasks.map(({ order }) => order?.reference)).toEqual([on('G7')]);
-  await expect(hold('G5', 100, { waitUntilMs: 1 })).rejects.toMatchObject(TOO_OLD);
-  expect((await holdFirstLeg()).reference).toBe(on('G1'));
 });

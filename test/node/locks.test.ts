@@ -7,7 +7,7 @@ import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import type { KvApi, KvLock, KvLockOptions, RailkvClient } from '../../src/client/index.js';
 import { LockKey } from '../../src/client/kv/lock-key.js';
 import { plainKey } from '../../src/proto/keys.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
+import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
 import { crash } from '../sim/crashing-client.js';
 import { connect } from '../sim/split-world.js';
@@ -117,15 +117,6 @@ describe('a lock', () => {
     const beganMs = cluster.time.nowMs;
     await railkv.close();
     expect(cluster.time.nowMs - beganMs).toBeLessThanOrEqual(2_000);
-  });
-
-  it('passes on without a queue below the level of queues', async () => {
-    await restart(1, { ...VERSIONS, level: LEVEL_OF.lockQueues - 1 });
-    const first = await kv.lock('job');
-    const { lock } = await enqueue('second');
-    await expect(kv.lock('job', { waitMs: 100 })).rejects.toMatchObject({ metadata: { holder: 'app' } });
-    await driver.drive(first.release());
-    expect((await driver.drive(lock)).token).toBeGreaterThan(first.token);
   });
 });
 

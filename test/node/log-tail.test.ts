@@ -4,7 +4,6 @@ import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { LogGap, LogTail, type Positions, type Round } from '../../src/ops/backup/log/log-tail.js';
 import { pb } from '../../src/proto/index.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
@@ -324,12 +323,4 @@ it('nodes add the time since the last report to the lag, while a backup is expec
   });
   await cluster.finish(client.operations.expectBackup(false));
   expect(await status()).toBeUndefined();
-});
-
-it('needs its cluster level', async () => {
-  const tooOld = { reason: 'VERSION_TOO_OLD' };
-  await expect(start({ versions: { ...VERSIONS, level: LEVEL_OF.backup - 1 } })).rejects.toMatchObject(
-    tooOld,
-  );
-  await expect(cluster.finish(client.operations.expectBackup(true))).rejects.toMatchObject(tooOld);
 });

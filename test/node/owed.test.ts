@@ -8,7 +8,6 @@ import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
 import { apply, planned } from '../sim/recover.js';
 import { purchase } from '../sim/sample-commands.js';
 import { at, connect, onSale, runOf } from '../sim/split-world.js';
@@ -263,15 +262,6 @@ describe('paid sales', () => {
     const held = await send({ role: 'service', buyer: 'bob' }, price);
     expect(held.answer?.order).toMatchObject({ state: 'held' });
     expect((await send({ role: 'seller', buyer: 'bob' })).answer?.order?.state).toBe('sold');
-  });
-
-  it('are refused while some node does not support them', async () => {
-    const { VERSIONS } = await import('../../src/proto/versions.js');
-    ({ cluster, group } = await onSale({ versions: { ...VERSIONS, level: 11 } }));
-    const asked = ask(cluster, (operations, caller) =>
-      operations.setSettings(caller, { settings: { sales: salesToWire('notify') } }, 1e15),
-    );
-    await expect(asked).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
   });
 });
 

@@ -1,7 +1,7 @@
 /** Tests chosen seats and reduced fares through the SDK and the order service, on three whole nodes. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
-import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
+import { VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
@@ -13,12 +13,11 @@ const TRIP = { run: RUN, from: { station: 'VNP', stop: 0 }, to: { station: 'AOH'
 const rules = (child: string) => readRules(`reducedFares: { child: ${child}, infant: free }`, 'r');
 
 let cluster: Cluster;
-let group: number;
 let shop: OrderServices;
 afterEach(() => cluster.shutDown());
 
 async function start(versions: Versions = VERSIONS): Promise<void> {
-  ({ cluster, group } = await trainOnSale({ versions }, 1));
+  ({ cluster } = await trainOnSale({ versions }, 1));
   shop = await OrderServices.start(cluster);
   shop.rules = rules('50%');
 }
@@ -93,26 +92,6 @@ describe('an order with choices', () => {
     });
     expect(checked).not.toHaveBeenCalled();
     expect((await shop.finish(shop.refund(reference, 0))).order?.state).toBe('refunded');
-  });
-
-  it('is refused by the SDK and by the leader below the cluster level', async () => {
-    await start({ ...VERSIONS, level: LEVEL_OF.lifeCycle - 1 });
-    const passengers = [{ passengerId: 'child', kind: 'child' }];
-    await expect(place('k1', passengers)).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
-    const purchase = {
-      run: RUN,
-      toStop: 3,
-      fromStation: 'VNP',
-      toStation: 'AOH',
-      class: 'second',
-      passengers,
-    };
-    const { failure } = await cluster.execute(group, {
-      requestId: 'r',
-      notAfterMs: shop.clock.wallMs() + 60_000,
-      purchase,
-    });
-    expect(failure?.reason).toBe('VERSION_TOO_OLD');
   });
 });
 

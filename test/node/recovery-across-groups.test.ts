@@ -1,12 +1,10 @@
 /** Tests recoveries whose survivor is older than what other groups, group 0 and clients know. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { planRecovery } from '../../src/ops/recovery/plan.js';
-import { VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { ClusterOptions, SimNode } from '../sim/cluster.js';
 import { importRuns, offerOf } from '../sim/disasters/timetable.js';
 import { OPERATOR } from '../sim/operators.js';
-import { apply, planned, survey } from '../sim/recover.js';
+import { apply, planned } from '../sim/recover.js';
 import { lineEntry } from '../sim/sample-commands.js';
 import { at, connect, runOf } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
@@ -47,7 +45,7 @@ describe('a survivor with a split that it has not applied', () => {
     expect([(await disaster.buy('G1')).seat, (await disaster.buy('G7')).seat]).toEqual(['1-1B', '1-1B']);
   });
 
-  it('is not taken over by a plan of release 0.8, or while it runs that release', async () => {
+  it('is not taken over by a plan of release 0.8', async () => {
     const disaster = await start({ nodes: 3, ackQuorum: 3 });
     const { cluster } = disaster;
     const { lost } = await loseDuringSplit(disaster, 'G5');
@@ -56,15 +54,6 @@ describe('a survivor with a split that it has not applied', () => {
     await expect(apply(cluster, old)).rejects.toMatchObject({
       reason: 'VERSION_TOO_OLD',
       message: expect.stringContaining('release 0.9'),
-    });
-    const found = await survey(cluster);
-    const nodes = found.nodes.map((node) => ({
-      ...node,
-      level: 30,
-      groups: node.groups.map(({ pendingSplits: _unknown, ...group }) => group),
-    }));
-    expect(planRecovery({ ...found, nodes }, lost, cluster.random)).toEqual({
-      refused: [expect.stringContaining('would delete sales if a split is among the unapplied entries')],
     });
   });
 });
@@ -81,7 +70,6 @@ describe('a survivor from before a split', () => {
     await disaster.loseDisks();
     const { plan } = await disaster.recover();
     expect(plan).toContain(`group ${disaster.parent} gives up jinghu from G5, which group ${child} has`);
-    expect(plan).toContain('no downgrade:');
     expect((await disaster.buy('G7', early)).seat).toBe('1-1C');
     expect((await disaster.buy('G1')).seat).toBe('1-1B');
     await disaster.decommission();
@@ -135,29 +123,6 @@ describe('a survivor from before a split', () => {
     await disaster.expectWhole();
   });
 
-  it('is cut at a held level too, and then no older release opens a directory', async () => {
-    const disaster = await start({ versions: { ...VERSIONS, level: 30 } });
-    const { cluster } = disaster;
-    await disaster.stopSurvivor();
-    await disaster.split('G5', false);
-    await disaster.loseDisks();
-    expect((await disaster.cli(`recover plan --lost ${disaster.lost} --out ${disaster.file}`)).err).toContain(
-      'runs a release before 0.9',
-    );
-    const formats = (): number[] => cluster.live().map((node) => node.running.core.store.identity.format);
-    expect(formats()).toEqual([15, 15, 15]);
-    for (const node of cluster.live()) {
-      node.kill();
-      node.config = { ...node.config, versions: VERSIONS };
-      await cluster.finish(node.start());
-    }
-    await cluster.run(5_000);
-    await disaster.recover();
-    expect(cluster.live().map((node) => node.running.core.view.level)).toEqual([30, 30, 30]);
-    expect(formats()).toEqual([16, 16, 16]);
-    expect((await disaster.buy('G7')).seat).toBe('1-1A');
-  });
-
   it('is not taken over by a plan of release 0.8', async () => {
     const disaster = await start();
     await disaster.stopSurvivor();
@@ -191,7 +156,7 @@ describe('a recovered group', () => {
     await disaster.stopSurvivor();
     for (let sale = 0; sale < 30; sale += 1) await disaster.buy('G1');
     await disaster.loseDisks();
-    expect((await disaster.recover()).plan).not.toContain('no downgrade:');
+    await disaster.recover();
     const { reference } = await disaster.buy('G1');
     expect(await disaster.cluster.finish(disaster.app.tickets.order(reference))).toMatchObject({
       state: 'sold',

@@ -5,11 +5,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Order } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
-import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
+import { VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
-import { servedOtherwise } from '../sim/served-rows.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 const FARE = 55_300;
@@ -57,28 +56,6 @@ describe('a ticket', () => {
       state: 'refunded',
       money: { debts: [{ amount: FARE - 5_530 }] },
     });
-  });
-
-  it('follows the current rules if it was sold before the last node was upgraded, and all replicas agree', async () => {
-    await start({ ...VERSIONS, level: LEVEL_OF.refundTerms - 1 });
-    const upgrade = async (id: string): Promise<void> => {
-      const node = cluster.node(id);
-      await cluster.finish(node.stop());
-      node.install(VERSIONS);
-      await cluster.finish(node.start());
-      await cluster.run(3_000);
-    };
-    for (const id of ['n1', 'n2']) await upgrade(id);
-    const before = await bought('k1');
-    await upgrade('n3');
-    const isRaised = () => cluster.live().every(({ running }) => running.core.view.level === VERSIONS.level);
-    await cluster.until(isRaised, 'the level has risen');
-    const after = await bought('k2');
-    shop.rules = flatFee(50);
-    expect([await feeOf(before), await feeOf(after)]).toEqual([27_650, 5_530]);
-    await cluster.run(3_000);
-    expect(await servedOtherwise(cluster)).toBeUndefined();
-    for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
   });
 
   it.each([[[]], [null as never]])('is not refunded for the passengers %j', async (passengers) => {

@@ -103,19 +103,6 @@ it('refuses a room for an empty line, which would cover all lines', async () => 
   await expect(cluster.finish(shop.railkv.rooms.create(room))).rejects.toThrow('line is empty');
 });
 
-it('stores nothing new below its cluster level, and warns that a pause keeps the end', async () => {
-  await start(LEVEL_OF.roomTimes - 1);
-  await railkv(`${CREATE} --opens +1h`);
-  const before = await settings();
-  expect(await railkv('room extend spring --until +9h')).toContain('VERSION_TOO_OLD');
-  expect(await railkv('room postpone spring --opens +2h')).toContain('VERSION_TOO_OLD');
-  expect(await railkv('room pause spring')).toContain('still ends at its time');
-  expect(await settings()).toEqual({ ...before, paused: true });
-  await restart();
-  expect(await railkv('room pause spring')).not.toContain('warning');
-  expect(await settings()).toMatchObject({ plannedEndsMs: before.endsMs });
-});
-
 it('warns while a room misses the opening at a stop where passengers board', async () => {
   await start();
   const opensMs = [1, 1, 4, 9].map((hours) => Math.round(shop.clock.wallMs()) + hours * 3_600_000);

@@ -2,7 +2,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { describeRange } from '../../src/rules/cluster/boundary.js';
 import { keyAfterLine } from '../../src/rules/cluster/line-ranges.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -73,10 +72,9 @@ describe('a registration', () => {
     );
   });
 
-  it('changes nothing with an invalid number of lines, or below the cluster level', async () => {
-    await start({ versions: { ...VERSIONS, level: LEVEL_OF.sharedGroups - 1 } });
+  it('changes nothing with an invalid number of lines', async () => {
+    await start();
     for (const count of [0, 1.5, 65]) expect(await outcome(register(LINES, count))).toBe('INVALID_REQUEST');
-    expect(await outcome(register(LINES, 2))).toBe('VERSION_TOO_OLD');
     expect(await ranges()).toEqual([]);
   });
 });

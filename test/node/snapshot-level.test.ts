@@ -19,12 +19,9 @@ async function savedAt(level: number): Promise<string> {
 }
 
 it.each([
-  [28, 15],
-  [29, 16],
-  [30, 16],
   [31, 16],
   [32, 17],
-])('a snapshot of level %i has format %i, because 0.6 checks only the format', async (level, format) => {
+])('a snapshot of level %i has format %i', async (level, format) => {
   const directory = await savedAt(level);
   expect(JSON.parse(readFileSync(join(directory, 'manifest.json'), 'utf8')).railkvSnapshot).toBe(format);
   await verifyDirectory(JOB, directory);

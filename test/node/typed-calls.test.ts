@@ -114,14 +114,6 @@ describe('keys', () => {
     await expect(call(node, KEYS.get, { key: 'k' })).rejects.toMatchObject({ name: 'RailkvError' });
     await expect(call(node, KEYS.scan, {})).rejects.toMatchObject({ name: 'RailkvError' });
   });
-
-  it('are served beside peers that accept no forwarded reads', async () => {
-    await start({ versions: { ...VERSIONS, protocolMax: 3 } });
-    const node = await other();
-    await call(node, KEYS.put, { key: 'k', text: '1' });
-    expect((await call(node, KEYS.get, { key: 'k' })).found).toBe(true);
-    expect((await call(await other(group), SALES_CALLS.buy, PURCHASE)).state).toBe('sold');
-  });
 });
 
 describe('a purchase that names a train which no search offers', () => {
@@ -378,15 +370,15 @@ describe('a cancelled call', () => {
     await start();
     const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
     await call(node, KEYS.put, { key: 'first' });
-    const { versions } = node.running.core;
-    const sent = vi.spyOn(versions, 'send');
+    const { transport } = node.running.core;
+    const sent = vi.spyOn(transport, 'send');
     isolate(node);
     const { stop } = begin(node, KEYS.put, { key: 'late' });
     await cluster.run(100);
     stop.abort();
     await cluster.run(5_000);
     cluster.network.heal();
-    versions.send(...sent.mock.calls.find(([to, frame]) => to === leader.id && frame.forwardedCalls)!);
+    transport.send(...sent.mock.calls.find(([to, frame]) => to === leader.id && frame.forwardedCalls)!);
     await cluster.run(1_000);
     expect((await call(leader, KEYS.get, { key: 'late' })).found).toBe(false);
   });

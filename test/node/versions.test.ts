@@ -3,34 +3,19 @@
  * downgrades.
  */
 import { afterEach, describe, expect, it } from 'vitest';
-import {
-  formatsOf,
-  LEVEL_OF,
-  SHARED_ROWS_ENTRY_FORMAT,
-  VERSIONS,
-  type Versions,
-} from '../../src/proto/versions.js';
-import { runBucket } from '../../src/store/tickets/buckets.js';
+import { ENTRY_FORMAT_MAX, FLOOR_LEVEL, VERSIONS, type Versions } from '../../src/proto/versions.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
-import { LINE, purchase } from '../sim/sample-commands.js';
-import { servedOtherwise } from '../sim/served-rows.js';
-import { at, Crowd, connect, DATES, onSale, runOf, soldOf } from '../sim/split-world.js';
+import { purchase } from '../sim/sample-commands.js';
+import { at, Crowd, connect, onSale, runOf, soldOf } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
 
-/** The first version. It has no splits, no placement operators and no node reports. */
-const BEFORE: Versions = { protocolMin: 1, protocolMax: 1, level: 1 };
-/** The last version in which an outcome reported by GetOutcome could still change, once the request id's row had been deleted. */
-const LAST: Versions = { protocolMin: 1, protocolMax: 2, level: 2 };
-
-const BUCKET = runBucket(LINE, 'G1', DATES[0] ?? '');
+const BEFORE: Versions = { protocolMin: 1, protocolMax: 5, level: FLOOR_LEVEL };
 
 let cluster: Cluster;
 
 afterEach(() => cluster.shutDown());
-
-const operator = { id: 'operator', role: 'operator' } as const;
 
 async function restart(id: string, versions: Versions): Promise<void> {
   const node = cluster.node(id);
@@ -50,27 +35,28 @@ async function ends(id: string): Promise<string> {
   return node.exitReason ?? '';
 }
 
-describe('a cluster of the first version', () => {
-  it('keeps selling during an upgrade, splits only after the last node is upgraded, and then refuses downgrades', async () => {
+describe('a cluster of the previous release', () => {
+  it('keeps selling during an upgrade, rises only after the last node is upgraded, and then refuses downgrades', async () => {
     const made = await onSale({ versions: BEFORE });
     cluster = made.cluster;
     const { group } = made;
     const crowd = new Crowd(cluster, [await connect(cluster, 'c0'), await connect(cluster, 'c1')]);
+    const formats = () =>
+      cluster.live().map((node) => (node.replica(group)!.machine as TicketMachine).markedFormat);
     const split = () => changeGroup(cluster, group, { splitGroup: { key: at('G5') } });
     await cluster.run(2_000);
-    expect(levels()).toEqual([1, 1, 1]);
-    await expect(split()).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
+    expect(levels()).toEqual([31, 31, 31]);
 
     for (const id of ['n1', 'n2']) {
       const before = crowd.count;
       await restart(id, VERSIONS);
       await cluster.run(3_000);
       expect(crowd.count).toBeGreaterThan(before);
-      expect(levels()).toEqual([1, 1, 1]);
-      await expect(split()).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
+      expect(levels()).toEqual([31, 31, 31]);
+      expect(formats()).not.toContain(ENTRY_FORMAT_MAX);
     }
-    expect(cluster.node('n1').running.core.versions.protocolWith('n2')).toBe(6);
-    expect(cluster.node('n1').running.core.versions.protocolWith('n3')).toBe(1);
+    expect(cluster.node('n1').running.core.versions.runsPrevious('n2')).toBe(false);
+    expect(cluster.node('n1').running.core.versions.runsPrevious('n3')).toBe(true);
 
     await restart('n3', VERSIONS);
     await cluster.until(() => levels().every((level) => level === VERSIONS.level), 'the new is switched on');
@@ -81,7 +67,7 @@ describe('a cluster of the first version', () => {
     await cluster.finish(cluster.node('n2').stop());
     cluster.node('n2').install(BEFORE);
     expect(await ends('n2')).toContain(`the cluster is at level ${VERSIONS.level}`);
-    expect(await ends('n2')).toContain('supports levels up to 1: start');
+    expect(await ends('n2')).toContain('supports levels up to 31: start');
     cluster.node('n2').install(VERSIONS);
     await cluster.finish(cluster.node('n2').start());
     await cluster.run(2_000);
@@ -96,32 +82,13 @@ describe('a cluster of the first version', () => {
     }
   });
 
-  it('names the nodes that must be upgraded before it can split', async () => {
-    const made = await onSale({ versions: BEFORE });
-    cluster = made.cluster;
-    for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
-    const leader = await cluster.waitForLeader(made.group);
-    await cluster.run(3_000);
-    await expect(
-      leader.services.admin.changeGroup(
-        operator,
-        { group: made.group, splitGroup: { key: at('G5') } },
-        Number.POSITIVE_INFINITY,
-      ),
-    ).rejects.toMatchObject({
-      reason: 'VERSION_TOO_OLD',
-      message: expect.stringMatching(/n3 \(railkv sim, level 1\)/),
-    });
-  });
-
-  it('lets no node join, and a current cluster admits no node of the previous version', async () => {
+  it('admits no node of that release once it has risen', async () => {
     cluster = (await onSale({ versions: BEFORE })).cluster;
-    await expect(cluster.join('n4')).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
     for (const id of ['n1', 'n2', 'n3']) await restart(id, VERSIONS);
     await cluster.until(() => levels().every((level) => level === VERSIONS.level), 'the new is switched on');
     await expect(cluster.join('n4', { versions: BEFORE })).rejects.toMatchObject({
       reason: 'VERSION_TOO_OLD',
-      message: expect.stringContaining('supports levels up to 1'),
+      message: expect.stringContaining('supports levels up to 31'),
     });
     await cluster.join('n4');
   });
@@ -131,79 +98,10 @@ describe('a cluster of the first version', () => {
     cluster.node('n3').kill();
     for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
     await cluster.run(20_000);
-    expect(levels()).toEqual([1, 1]);
+    expect(levels()).toEqual([31, 31]);
     cluster.node('n3').install(VERSIONS);
     await cluster.finish(cluster.node('n3').start());
     await cluster.until(() => levels().every((level) => level === VERSIONS.level), 'the new is switched on');
-  });
-});
-
-describe('orders of a run', () => {
-  it('share rows from the cluster level at which every node can read them, and all replicas agree', async () => {
-    let level = 1;
-    while (formatsOf(level + 1).entry < SHARED_ROWS_ENTRY_FORMAT) level += 1;
-    const made = await onSale({ versions: { ...VERSIONS, level } });
-    cluster = made.cluster;
-    const crowd = new Crowd(cluster, [await connect(cluster, 'c0'), await connect(cluster, 'c1')]);
-    const kinds = (): string[] =>
-      cluster.live().map((node) => {
-        const machine = node.replica(made.group)?.machine as TicketMachine | undefined;
-        const run = machine?.state.runs.open(BUCKET, 'orders');
-        const rows = [
-          ...(run?.seatRows.keys() ?? []),
-          ...(run?.requests.rowsWith(() => true) ?? []).map(({ key }) => key),
-        ];
-        return [...new Set(rows.map((row) => row[0]))].sort().join('');
-      });
-    await cluster.run(2_000);
-    for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
-    expect(kinds().filter((kind) => kind.includes('o'))).toEqual([]);
-    await restart('n3', VERSIONS);
-    await cluster.until(() => levels().every((level) => level === VERSIONS.level), 'the new is switched on');
-    await cluster.run(5_000);
-    await crowd.end();
-    expect(crowd.failures).toEqual([]);
-    expect(kinds()).toEqual(['iopr', 'iopr', 'iopr']);
-    expect(await servedOtherwise(cluster)).toBeUndefined();
-    for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
-  });
-});
-
-describe('the entry format of corrections', () => {
-  it('is used by no replica before the last node is upgraded, and by all of them afterwards', async () => {
-    const made = await onSale({ versions: { ...VERSIONS, level: LEVEL_OF.corrections - 1 } });
-    cluster = made.cluster;
-    const crowd = new Crowd(cluster, [await connect(cluster, 'c0')]);
-    const uses = (): (boolean | undefined)[] =>
-      cluster
-        .live()
-        .map(
-          (node) => (node.replica(made.group)?.machine as TicketMachine | undefined)?.state.usesCorrections,
-        );
-    for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
-    await cluster.run(1_000);
-    expect(uses()).toEqual([false, false, false]);
-    await restart('n3', VERSIONS);
-    await cluster.until(() => uses().every((used) => used === true), 'every replica uses the format');
-    await crowd.end();
-    expect(crowd.failures).toEqual([]);
-    for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
-  });
-});
-
-describe('a cluster that does not record requests', () => {
-  it('changes groups during the upgrade, and wants their numbers once the level has risen', async () => {
-    const made = await onSale({ versions: { ...VERSIONS, level: LEVEL_OF.intents - 1 } });
-    cluster = made.cluster;
-    const intents = () => cluster.live().map((node) => node.running.core.view.group(made.group)?.intent);
-    for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
-    await changeGroup(cluster, made.group, { setAckQuorum: { ackQuorum: 3 } });
-    await cluster.run(3_000);
-    expect(intents()).toEqual([undefined, undefined, undefined]);
-    await restart('n3', VERSIONS);
-    await cluster.until(() => intents().every(Boolean), 'every node knows the intent');
-    for (const intent of intents()) expect(intent?.wanted).toMatchObject({ voters: 3, ackQuorum: 3 });
-    for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
   });
 });
 
@@ -235,26 +133,10 @@ describe('a result of GetOutcome', () => {
     return (await cluster.execute(group, copy, { maybeDone: true })).answer?.repeated === true;
   }
 
-  it('is final from the cluster level at which every node stores its row, and downgrades are then refused', async () => {
-    const made = await onSale({ versions: LAST });
+  it('is final', async () => {
+    const made = await onSale();
     cluster = made.cluster;
-    for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
-    await cluster.run(3_000);
-    expect(levels()).toEqual([2, 2, 2]);
-    expect(await staysSo(made.group, 'before')).toBe(false);
-    expect(cluster.live()).toHaveLength(3);
-
-    await restart('n3', VERSIONS);
-    await cluster.until(() => levels().every((level) => level === VERSIONS.level), 'the new is switched on');
-    expect(await staysSo(made.group, 'after')).toBe(true);
-
-    await cluster.finish(cluster.node('n3').stop());
-    cluster.node('n3').install(LAST);
-    expect(await ends('n3')).toMatch(/reads formats up to 2|supports levels up to 2/);
-    cluster.node('n3').install(VERSIONS);
-    await cluster.finish(cluster.node('n3').start());
-    await cluster.run(20_000);
-    for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
+    expect(await staysSo(made.group, 'asked')).toBe(true);
   });
 
   it('cannot be requested with an impossible notAfter, which would keep a row forever', async () => {
@@ -278,7 +160,7 @@ describe('a process that an upgrade has left behind', () => {
     const n3 = cluster.node('n3');
     n3.kill();
     n3.install(BEFORE);
-    expect(await ends('n3')).toMatch(/reads formats up to 1|the cluster is at level \d/);
+    expect(await ends('n3')).toMatch(/reads formats up to 22|the cluster is at level \d/);
     n3.install(VERSIONS);
     await cluster.finish(n3.start());
     await cluster.run(2_000);
@@ -289,11 +171,11 @@ describe('a process that an upgrade has left behind', () => {
     const { cluster: made } = await onSale();
     cluster = made;
     const { versions, view } = cluster.node('n1').running.core;
-    const hello = { nodeId: 'n2', protocolMin: 7, protocolMax: 9, level: 9, version: '9.0' };
+    const hello = { nodeId: 'n2', protocolMin: 7, protocolMax: 9, level: 40, version: '9.0' };
     const refusal = versions.check(hello, view);
     expect(refusal?.reason).toBe('PROTOCOL');
     expect(refusal?.message).toBe(
-      "node n2 (railkv 9.0) speaks versions 7 to 9 of the protocol between nodes, node n1 (railkv sim) 1 to 6: upgrade n1 to a version that speaks one of the other's",
+      "node n2 (railkv 9.0) speaks versions 7 to 9 of the protocol between nodes, node n1 (railkv sim) 5 to 6: upgrade n1 to a version that speaks one of the other's",
     );
   });
 });

@@ -271,17 +271,19 @@ function insecureOf(authority: TestAuthority, name: string) {
 /** Sends the request that a node would send, and returns the reason why it is refused. */
 async function refusalOf(client: Client): Promise<string> {
   const hello = { clusterId: 'c-1', nodeId: 'n2', incarnation: 1, toNodeId: 'n1' };
-  const method = PEER.pullPlacement;
+  const method = PEER.pullPlacementParts;
   const error = await new Promise<ServiceError | null>((resolve) => {
-    client.makeUnaryRequest(
-      method.path,
-      method.requestSerialize,
-      method.responseDeserialize,
-      {},
-      helloMetadata(hello),
-      { deadline: Date.now() + 5_000 },
-      resolve,
-    );
+    client
+      .makeServerStreamRequest(
+        method.path,
+        method.requestSerialize,
+        method.responseDeserialize,
+        {},
+        helloMetadata(hello),
+        { deadline: Date.now() + 5_000 },
+      )
+      .once('data', () => resolve(null))
+      .once('error', resolve);
   });
   client.close();
   if (error === null) return 'it was served';

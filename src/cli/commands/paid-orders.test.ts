@@ -318,7 +318,8 @@ it('a refund of paid tickets says that it needs an order service, and how to sta
 it('a refund that is sent again with its request id is done', async () => {
   const refund = () => Promise.reject(new RailkvError('QUOTE_REQUIRED', 'the tickets were paid'));
   const quoteRefund = () => Promise.reject(new RailkvError('ALREADY_REFUNDED', 'they were given back'));
-  const order = () => Promise.resolve(sampleOrder({ state: 'refunded' }));
+  const tickets = sampleOrder().tickets.map((ticket) => ({ ...ticket, state: 'refunded' as const }));
+  const order = () => Promise.resolve(sampleOrder({ state: 'refunded', tickets }));
   const apis = { tickets: { refund, order }, orders: { quoteRefund } };
   const again = await runWith(['refund', REF, '--request-id', 'r1', '-o', 'json'], apis);
   expect([again.code, JSON.parse(again.stdout)]).toMatchObject([EXIT.ok, { order: { state: 'refunded' } }]);

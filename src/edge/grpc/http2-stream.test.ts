@@ -2,7 +2,7 @@ import { connect, type Http2Stream } from 'node:http2';
 import type { ServerDuplexStream, ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../test/until.js';
-import { PEER } from '../../proto/services.js';
+import { ADMIN, PEER } from '../../proto/services.js';
 import { releaseWhenClosed, widenWindow } from './http2-stream.js';
 import { GrpcListener } from './listener.js';
 import { asBytes } from './method-handlers.js';
@@ -36,15 +36,15 @@ it('a closed stream keeps no reference to its completed call', async () => {
   const listener = new GrpcListener(LIMITS, { env: testEnv, next: '' });
   onTestFinished(() => listener.close(0));
   let stream: Http2Stream | undefined;
-  const pullPlacement = (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void => {
+  const status = (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void => {
     releaseWhenClosed(call);
     ({ stream } = (call as unknown as { call: { stream: Http2Stream } }).call);
     respond(null, Buffer.of(7));
   };
-  listener.addService({ pullPlacement: asBytes(PEER.pullPlacement) }, { pullPlacement });
+  listener.addService({ status: asBytes(ADMIN.nodeStatus) }, { status });
   const session = connect(`http://${await listener.listen('127.0.0.1:0', 'peers')}`);
   onTestFinished(() => session.destroy());
-  const headers = { ':method': 'POST', ':path': PEER.pullPlacement.path, 'content-type': 'application/grpc' };
+  const headers = { ':method': 'POST', ':path': ADMIN.nodeStatus.path, 'content-type': 'application/grpc' };
   const answer = await session.request(headers).end(Buffer.alloc(5)).toArray();
   expect(Buffer.concat(answer)).toEqual(Buffer.of(0, 0, 0, 0, 1, 7));
   await until(() => stream?.eventNames().length === 0);

@@ -1,8 +1,5 @@
 /** The reasons why no recovery plan can be made, one sentence each. */
-import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { LEVEL_OF, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
-import type { RecoveryPlan } from './plan-types.js';
-import type { Survey, SurveyedNode } from './survey.js';
+import type { Survey } from './survey.js';
 
 /** Every node must respond or be lost, because any other may have a newer replica than the survivors know of. */
 export function contradictions(
@@ -33,24 +30,4 @@ export function contradictions(
           : `node ${node} neither answers nor is declared lost, and its address is not known: add its client address to --cluster, or declare it lost too`,
       ),
   ];
-}
-
-export const runsOlderRelease = ({ level }: SurveyedNode): boolean =>
-  level !== undefined && level < LEVEL_OF.redrawing;
-
-/** A release before 0.9 can neither change key ranges nor show a pending split, and it deletes the child's rows when it applies one. */
-export function olderNodes({ format, groups }: RecoveryPlan, { nodes }: Survey): string[] {
-  return nodes.filter(runsOlderRelease).flatMap(({ nodeId, groups: replicas }) => {
-    const taken = new Set(groups.flatMap(({ group, survivor }) => (survivor.node === nodeId ? group : [])));
-    const unapplied = replicas.find(
-      ({ group, applied, lastIndex }) =>
-        group !== PLACEMENT_GROUP && taken.has(group) && (applied ?? lastIndex) < lastIndex,
-    );
-    if (format !== RECOVERY_PLAN_FORMAT && unapplied === undefined) return [];
-    const fault =
-      format === RECOVERY_PLAN_FORMAT
-        ? 'cannot make the changes to key ranges and running groups that this recovery needs'
-        : `would delete sales if a split is among the unapplied entries of group ${unapplied?.group}`;
-    return `node ${nodeId} runs a release before 0.9, which ${fault}: restart it with this release, and make the plan again`;
-  });
 }

@@ -12,7 +12,7 @@ import { type GroupId, recoveryEpochOf } from '../../raft/ids.js';
 import { canElect, keepsLeader } from './loss.js';
 import { planGroup } from './plan-group.js';
 import { planRanges } from './plan-ranges.js';
-import { contradictions, olderNodes } from './plan-refusals.js';
+import { contradictions } from './plan-refusals.js';
 import type { LedGroup, PlannedGroup, RecoveryPlan } from './plan-types.js';
 import { leaderAmong, type Survey, type Survivor, survivorsOf } from './survey.js';
 
@@ -72,8 +72,7 @@ export function planRecovery(
     forgotten: forgottenNodes(survey, survivors),
     healthy: survivors.size - takeovers.length - led.length,
   };
-  const tooOld = olderNodes(plan, survey);
-  return tooOld.length > 0 ? { refused: tooOld } : plan;
+  return plan;
 }
 
 /** Returns 16 random hex digits. */

@@ -1,3 +1,6 @@
+/** The hold of the cluster level, and the messages of features that wait for a level. */
+import { VERSIONS } from '../../proto/versions.js';
+
 /**
  * An operator holds the cluster level by creating one plain key, so that an upgrade can be taken back. The level does not rise while
  * the key exists. Its value has no meaning.
@@ -10,3 +13,7 @@ export const LEVEL_HOLD_KEY = 'railkv/level-hold';
 
 /** The end of the message of every VERSION_TOO_OLD error that is caused by the cluster level. */
 export const UNLESS_HELD = 'unless the level is held (railkv status shows the nodes to upgrade, and a hold)';
+
+/** The message of a VERSION_TOO_OLD error for a feature that the previous release lacks. */
+export const needsNewLevel = (feature: string): string =>
+  `${feature} needs the cluster to be at level ${VERSIONS.level}. The level rises automatically once every node runs a version that supports it, ${UNLESS_HELD}`;

@@ -4,7 +4,6 @@ import { statusFields } from '../../env/credential-report.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { conditionToWire } from '../../rules/cluster/node-condition.js';
 import { nodeToWire } from '../../shard/descriptor.js';
 import { mergeRecoveries, recoveriesToWire } from '../../shard/recoveries.js';
@@ -321,9 +320,7 @@ function groupStatus(core: AdminCore, replica: HostedReplica): pb.GroupStatus.$P
       (replica.isLeader && replica.group !== 0 && core.checks.spaceBlocker(replica)?.message) || '',
     nextDeadlineMs: replica.machine.nextDeadlineMs() ?? 0,
     timeMs: replica.machine.timeMs,
-    migratingKeys:
-      core.view.level >= LEVEL_OF.keyRanges &&
-      core.registry.tickets(replica.group)?.replica.machine.canSplitKeys === false,
+    migratingKeys: core.registry.tickets(replica.group)?.replica.machine.canSplitKeys === false,
     checkpointIndex: checkpoint,
     // The digest (a checksum of all rows) is reported only if the checkpoint covers every applied entry. Otherwise computing it
     // would mean encoding every row that changed since the checkpoint, and one status request covers hundreds of groups.

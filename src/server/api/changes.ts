@@ -12,9 +12,7 @@ import { authoriseRange } from '../../edge/identity/permissions.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { CHANGES_WAIT_MS_MAX } from '../../rules/cluster/changes.js';
-import { UNLESS_HELD } from '../../rules/cluster/level-hold.js';
 import { lineOfKey, lineRange } from '../../rules/cluster/line-ranges.js';
 import { fromLatin1, toLatin1 } from '../../store/latin1.js';
 import {
@@ -217,7 +215,7 @@ function attempt(
   cursor: pb.ChangesCursor | undefined,
 ): Attempt {
   const { machine, meta } = replica;
-  const behind = (): RailkvError | undefined => whyBehind(core, replica, cursor);
+  const behind = (): RailkvError | undefined => whyBehind(replica, cursor);
   const error = behind();
   if (error !== undefined) return { replica, behind: error, isReady: () => behind() === undefined };
   const seen = machine.state.revisions.last;
@@ -247,18 +245,12 @@ function attempt(
   return { replica, response, isQuiet, keys, isReady: () => hasChanges(machine, { ...read, ...progress }) };
 }
 
-/** @throws RailkvError CURSOR_EXPIRED, VERSION_TOO_OLD */
+/** @throws RailkvError CURSOR_EXPIRED */
 function whyBehind(
-  { view }: FeedCore,
   { machine, meta, group }: TicketReplica,
   cursor: pb.ChangesCursor | undefined,
 ): RailkvError | undefined {
-  const { isCounting, last } = machine.state.revisions;
-  if (!isCounting && view.revision > 0 && view.level < LEVEL_OF.revisions)
-    throw new RailkvError(
-      'VERSION_TOO_OLD',
-      `the change feed needs the cluster to be at level ${LEVEL_OF.revisions}, and it is at level ${view.level}. The level rises automatically once every node runs a version that supports it, ${UNLESS_HELD}`,
-    );
+  const { last } = machine.state.revisions;
   if (cursor !== undefined && cursor.recoveryEpoch < meta.recoveryEpoch)
     throw new RailkvError(
       'CURSOR_EXPIRED',

@@ -11,7 +11,6 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { REQUEST_KINDS } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { majorityOf } from '../../rules/quorums.js';
 import { routeToWire } from '../../shard/descriptor.js';
 import { runningRequest } from '../../shard/intent.js';
@@ -28,18 +27,13 @@ import { monotonicDeadline } from './call-deadline.js';
 
 export type ChangingCore = Pick<
   NodeCore,
-  'env' | 'host' | 'checks' | 'stopping' | 'requests' | 'changes' | 'reports' | 'versions' | 'view'
+  'env' | 'host' | 'checks' | 'stopping' | 'requests' | 'changes' | 'reports' | 'floor' | 'view'
 >;
 
 const ASKING_ID_MAX = 64;
 const POLL_MS = 50;
 /** The longest that one call waits for its request to be recorded. It outlasts the time after which the direct path is taken. */
 const RECORD_MS_MAX = 5_000;
-/**
- * How long a call waits for the end of a change that is recorded nowhere. Its caller then learns of the end before another change
- * can undo it, and does not start it again with its next poll.
- */
-const UNRECORDED_WAIT_MS = 1_000;
 
 /** Only the operator role may call this (see `edge/identity/permissions.ts`). */
 export async function changeGroup(
@@ -66,7 +60,7 @@ export async function changeGroup(
     let result: RequestProgress | Unrecorded;
     try {
       replica = leaderHere(core, group);
-      result = ask(core, replica, change, call, nowMs < Math.min(endMs, startedMs + UNRECORDED_WAIT_MS));
+      result = ask(core, replica, change, call);
     } catch (error) {
       // A refusal would claim that nothing has changed, but the request that this call has sent may still be recorded.
       if (!sent || !(error instanceof RailkvError) || error.retry !== 'later') throw error;
@@ -104,18 +98,17 @@ function leaderHere(core: ChangingCore, group: number): HostedReplica {
     throw new RailkvError('NO_LEADER', `group ${group} has only just elected its leader: try again`, {
       retryAfterMs: 200,
     });
+  if (!core.floor.admits(group)) throw core.floor.refusal();
   return replica;
 }
 
-/** @param mayWait whether the call may still wait for the end of a change that is recorded nowhere */
 function ask(
   core: ChangingCore,
   replica: HostedReplica,
   change: GroupChange,
   call: RequestCall,
-  mayWait: boolean,
 ): RequestProgress | Unrecorded {
-  const { requests, changes, reports, versions, view } = core;
+  const { requests, changes, reports, view } = core;
   const { group } = replica;
   const { dryRun } = call;
   if (!dryRun) reports.changed(group);
@@ -125,12 +118,7 @@ function ask(
     if (other === undefined || preview.done) return preview;
     throw changePending(group, other.text);
   }
-  if (requests.records(replica)) return requests.ask(replica, change, call);
-  const tooOld = versions.lacking(LEVEL_OF.intents, view, 'a stated number of voters');
-  if (call.wantedVoters !== 0 && tooOld !== undefined) throw new RailkvError('VERSION_TOO_OLD', tooOld);
-  if (change.kind === 'transferLeader') requests.checkLeaderZone(replica, change.node);
-  const progress = changes.ask(replica, change, { by: 'person', dryRun });
-  return progress.done || dryRun || !mayWait ? progress : { sent: true, waitsFor: progress.doing };
+  return requests.ask(replica, change, call);
 }
 
 function responseOf(

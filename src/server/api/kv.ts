@@ -41,9 +41,9 @@ export class NodeKvService implements KvService {
       start: plainKey(request.from ?? ''),
       end: request.to ? plainKey(request.to) : new Uint8Array(0),
     });
-    return readResponse(this.node.core, latestByDefault(request), deadlineMs, ({ machine, state }) => ({
+    return readResponse(this.node.core, latestByDefault(request), deadlineMs, ({ machine }) => ({
       missing: () => missingKvScan(machine, request),
-      read: () => kvScan(machine, (buckets) => state.view(buckets), request, mayUseServiceKeys(caller.role)),
+      read: () => kvScan(machine, request, mayUseServiceKeys(caller.role)),
     }));
   }
 }

@@ -1,8 +1,6 @@
 /** Serves Admin.Mark and Admin.ReadLog, with which backup/log/ follows the Raft logs. Neither call wakes a quiesced group. */
-import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { isPlainSpace } from '../../proto/keys.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { firstChain } from '../../store/log/log-layout.js';
 import { formatDigest } from '../../store/state/digest.js';
 import { encodeConfiguration } from '../../store/state/group-meta.js';
@@ -15,7 +13,7 @@ import { encodeEntry } from '../host/replica/raft-codec.js';
 
 export type LogCore = Pick<
   NodeCore,
-  'env' | 'host' | 'view' | 'versions' | 'logReaders' | 'placement' | 'oldCopies'
+  'env' | 'host' | 'view' | 'floor' | 'logReaders' | 'placement' | 'oldCopies'
 >;
 
 /** A response ends with the first group that takes it beyond this size. */
@@ -25,16 +23,13 @@ const ENTRY_BYTES = 16;
 /** How long one call waits for entries to be applied. */
 const APPLY_WAIT_MS = 1_000;
 
-function requireLevel({ view, versions }: LogCore): void {
-  if (view.revision === 0)
-    throw new RailkvError('NO_LEADER', 'the node has not received the state of group 0 yet: retry shortly');
-  const lacking = versions.lacking(LEVEL_OF.backup, view, 'reading the logs for a backup');
-  if (lacking !== undefined) throw new RailkvError('VERSION_TOO_OLD', lacking);
+function requireFloor({ floor }: LogCore): void {
+  if (!floor.isReached) throw floor.refusal();
 }
 
 /** Must stay synchronous, because the pause has to begin and end at the instant of the marks. */
 export function mark(core: LogCore, request: pb.MarkRequest.$Properties): pb.MarkResponse.$Properties {
-  requireLevel(core);
+  requireFloor(core);
   if (request.pins) core.logReaders.pin(request.pins);
   if (request.report) core.logReaders.record(request.report);
   if (request.pause === true) core.host.cutPause.begin();
@@ -83,7 +78,7 @@ export async function readLog(
   core: LogCore,
   request: pb.ReadLogRequest.$Properties,
 ): Promise<pb.ReadLogResponse.$Properties> {
-  requireLevel(core);
+  requireFloor(core);
   const { clock } = core.env;
   const waitUntilMs = clock.monotonicMs() + APPLY_WAIT_MS;
   const logs: pb.GroupLog.$Properties[] = [];

@@ -10,7 +10,6 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { NODE_STATES, type NodeState, OPERATOR_RESULTS } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
 import { explainGroup, readinessToWire } from '../../shard/driver/explain-group.js';
 import { placedNodeStatus, placedNodeStatuses } from '../../shard/driver/node-status.js';
@@ -98,14 +97,6 @@ export class NodeOperationsService implements OperationsService {
     throw new RailkvError('NO_SUCH_GROUP', `the cluster has no group ${group}: railkv group list shows them`);
   }
 
-  /**
-   * Whether the cluster level (the feature version that all nodes support) allows a node to come back with a new disk or at a new
-   * address.
-   */
-  get #nodesMove(): boolean {
-    return this.node.core.view.level >= LEVEL_OF.moves;
-  }
-
   async joinCluster(
     caller: Caller,
     request: pb.JoinClusterRequest.$Properties,
@@ -114,7 +105,7 @@ export class NodeOperationsService implements OperationsService {
     const joinNode = {
       clusterId: request.clusterId ?? '',
       node: request.node ?? {},
-      ...(this.#nodesMove && { inPlace: true }),
+      inPlace: true,
     };
     const { revision } = await changePlacement(this.node.core, 'joined', caller, { joinNode }, deadlineMs);
     const machine = this.#machine;
@@ -194,7 +185,7 @@ export class NodeOperationsService implements OperationsService {
       state: NODE_STATES.indexOf(state),
       from: from.map((each) => NODE_STATES.indexOf(each)),
       reason: request.reason ?? '',
-      ...(request.lost === true && { lost: true, ...(this.#nodesMove && { withoutSpare: true }) }),
+      ...(request.lost === true && { lost: true, withoutSpare: true }),
     };
     if (request.lost === true) this.#checkSilent(nodeId, state);
     if (request.dryRun === true) return this.#previewState(setNodeState, state);
@@ -345,9 +336,6 @@ export class NodeOperationsService implements OperationsService {
     deadlineMs: number,
   ): Promise<pb.SetReplicationResponse.$Properties> {
     const { core } = this.node;
-    const { view } = this.#machine;
-    const tooOld = core.versions.lacking(LEVEL_OF.intents, view, 'a change of the default replication');
-    if (tooOld !== undefined) throw new RailkvError('VERSION_TOO_OLD', tooOld);
     const plan = this.#machine.planReplication(request);
     if (plan.kind === 'refused') throw new RailkvError(plan.reason, plan.message);
     const { replicas, ackQuorum, changed, groups } =

@@ -11,7 +11,7 @@ import { monotonicDeadline } from './call-deadline.js';
 
 export type PlacementCore = Pick<
   NodeCore,
-  'env' | 'config' | 'liveness' | 'view' | 'placement' | 'checks' | 'stopping' | 'driving'
+  'env' | 'config' | 'liveness' | 'floor' | 'view' | 'placement' | 'checks' | 'stopping' | 'driving'
 >;
 
 /** @throws RailkvError NOT_PLACEMENT if this node has no replica of group 0. The error names a node that has one. */

@@ -7,12 +7,11 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { PLACEMENT } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import { roomSettingsToWire } from '../../rules/orders/rooms.js';
 import { lostCandidates } from '../../shard/after-recovery.js';
 import { clusterResponse } from '../../shard/cluster-response.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
-import { registrationAt } from '../../shard/placement-entry.js';
+import { storedRegistration } from '../../shard/placement-entry.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import { lossOf } from '../host/replica/host-row.js';
 import type { PlacementService } from '../node-api.js';
@@ -91,7 +90,7 @@ export class NodePlacementService implements PlacementService {
         'no new line is registered, because the recovery of group 0 may have lost lines and their sales: an operator must resume the sale, as railkv status describes',
         { metadata: { cause: 'recovery' } },
       );
-    const registerLines = registrationAt(view.level, request);
+    const registerLines = storedRegistration(request);
     const answer = await changePlacement(core, 'registered', caller, { registerLines }, deadlineMs);
     return answer.response;
   }
@@ -125,12 +124,11 @@ export class NodePlacementService implements PlacementService {
     changeRoom: pb.ChangeRoomRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ChangeRoomResponse.$Properties> {
-    const movesEnd = placementLeader(this.node.core).machine.view.level >= LEVEL_OF.roomTimes;
     const { revision, room } = await changePlacement(
       this.node.core,
       'room',
       caller,
-      { changeRoom: { ...changeRoom, ...(movesEnd && { movesEnd }) } },
+      { changeRoom: { ...changeRoom, movesEnd: true } },
       deadlineMs,
     );
     return { revision, ...(room && { room: roomSettingsToWire(room) }) };

@@ -27,7 +27,7 @@ export class NodeTicketsService implements TicketsService {
   readonly #availability = new AvailabilityCache({ wallMs: () => this.node.core.env.clock.wallMs() });
 
   constructor(
-    private readonly node: NodeRef<keyof ReadingCore>,
+    private readonly node: NodeRef<keyof ReadingCore | 'floor'>,
     private readonly answers: ResponseCache,
     private readonly lines: RegisteredLines,
   ) {}
@@ -240,11 +240,16 @@ export class NodeTicketsService implements TicketsService {
     const { core } = this.node;
     const amend = request.amend ?? {};
     return this.lines.guard(request, amend.run?.line, deadlineMs, () =>
-      readResponse(core, request, deadlineMs, ({ machine }) => ({
+      readResponse(core, request, deadlineMs, ({ machine, group }) => ({
         missing: () => missingPreview(machine, amend),
         read: () => ({
-          ...previewAmend(machine, amend, core.liveness.clocks.clusterWallMs(), core.view.level),
-          notifies: core.checks.recordsOrderChanges,
+          ...previewAmend(
+            machine,
+            amend,
+            core.liveness.clocks.clusterWallMs(),
+            core.floor.entryFormat(group),
+          ),
+          notifies: core.checks.recordsOrderChanges(machine),
         }),
       })),
     );

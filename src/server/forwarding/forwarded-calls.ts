@@ -40,7 +40,7 @@ export class ForwardedCalls {
 
   /** @param methods The node's methods, by gRPC path. */
   constructor(
-    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'store' | 'versions' | 'view'>,
+    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'store' | 'transport' | 'view'>,
     private readonly methods: ReadonlyMap<string, RelayedMethod>,
     private readonly audit: Audit,
   ) {}
@@ -62,7 +62,7 @@ export class ForwardedCalls {
     this.#serve(peer, `${call.from} through node ${peer}`, call, listen, (result) => {
       this.#inProgress -= count;
       this.#open.delete(name);
-      this.node.core.versions.send(peer, { forwardedResults: [{ id, incarnation, ...result }] });
+      this.node.core.transport.send(peer, { forwardedResults: [{ id, incarnation, ...result }] });
     });
   }
 

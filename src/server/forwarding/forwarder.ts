@@ -9,12 +9,11 @@ import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { authoriseCall } from '../../edge/identity/permissions.js';
 import type { Timer } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
+import { FORWARDABLE, FORWARDED_BYTES_MAX, isNewlyForwardable } from '../../proto/forwarding.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { CHANGES } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
-import { CANCELLATION_PROTOCOL } from '../../proto/versions.js';
 import { WATCH_READS_MAX } from '../../rules/cluster/changes.js';
 import { monotonicDeadline } from '../api/call-deadline.js';
 import type { NodeRef } from '../host/node/node-core.js';
@@ -54,7 +53,9 @@ export class Forwarder implements ForwardingService {
   #lastId = 0;
   #timer: Timer | undefined;
 
-  constructor(private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'versions' | 'store'>) {}
+  constructor(
+    private readonly node: NodeRef<'env' | 'config' | 'liveness' | 'versions' | 'transport' | 'store'>,
+  ) {}
 
   async forward(
     caller: Caller,
@@ -63,7 +64,7 @@ export class Forwarder implements ForwardingService {
     wallDeadlineMs: number,
     signal?: AbortSignal,
   ): Promise<pb.ForwardResponse.$Properties> {
-    const { env, liveness, versions } = this.node.core;
+    const { env, liveness } = this.node.core;
     const node = asked.nodeId ?? '';
     const bytes = asked.request?.length ?? 0;
     if (signal?.aborted === true) throw this.#notSent(node, 'the call was cancelled');
@@ -82,7 +83,7 @@ export class Forwarder implements ForwardingService {
       timeoutMs,
       toIncarnation: liveness.incarnation(node),
     };
-    if (!versions.send(node, { forwardedCalls: [call] }))
+    if (!this.node.core.transport.send(node, { forwardedCalls: [call] }))
       throw this.#notSent(node, 'it has no connection to that node');
     const cancel = (): void => this.#cancel(node, id);
     signal?.addEventListener('abort', cancel);
@@ -103,8 +104,7 @@ export class Forwarder implements ForwardingService {
   }
 
   #cancel(node: string, id: number): void {
-    const { versions } = this.node.core;
-    if (versions.protocolWith(node) >= CANCELLATION_PROTOCOL) versions.send(node, { cancelledCalls: [id] });
+    this.node.core.transport.send(node, { cancelledCalls: [id] });
   }
 
   /** Completes a call with the result that a peer sent. A result for a call that has ended, or for an earlier process, is dropped. */
@@ -120,7 +120,7 @@ export class Forwarder implements ForwardingService {
   blocker(node: string, name: string): string | undefined {
     const { liveness, versions } = this.node.core;
     if (!liveness.isReachable(node)) return 'that node does not respond';
-    if (versions.protocolWith(node) >= (FORWARDABLE.get(name)?.protocol ?? 0)) return undefined;
+    if (!versions.runsPrevious(node) || !isNewlyForwardable(name)) return undefined;
     return `that node's version accepts no forwarded calls of ${name}`;
   }
 
@@ -139,11 +139,8 @@ export class Forwarder implements ForwardingService {
     if (bytes > FORWARDED_BYTES_MAX)
       throw this.#notSent(node, `the request has ${bytes} bytes, and the limit is ${FORWARDED_BYTES_MAX}`);
     const isFeed = method.path === CHANGES.keys.path;
-    // At an older node, so many waiting reads would leave no room for commands.
     const isIdle =
-      isFeed &&
-      this.node.core.versions.protocolWith(node) >= CANCELLATION_PROTOCOL &&
-      decodeRequest(CHANGES.keys.requestDeserialize, Buffer.from(asked.request ?? [])).waitMs > 0;
+      isFeed && decodeRequest(CHANGES.keys.requestDeserialize, Buffer.from(asked.request ?? [])).waitMs > 0;
     const usage = isIdle ? this.#idle : this.#active;
     const callsMax = isIdle ? WATCH_READS_MAX : isFeed ? CALLS_BEFORE_PAGE_MAX : CALLS_MAX;
     if (usage.calls >= callsMax || usage.bytes + bytes > BYTES_MAX)

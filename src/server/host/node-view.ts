@@ -3,12 +3,22 @@
  * methods that it calls in an interface of its own.
  */
 import type { Env } from '../../env/env.js';
+import type { RailkvError } from '../../proto/errors.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementView } from '../../shard/placement-view.js';
 import type { NodeConfig } from './node-config.js';
 import type { NodeCondition } from './peers/node-condition.js';
 import type { PeerLiveness } from './peers/peer-liveness.js';
 import type { HostedReplica } from './replica/hosted-replica.js';
+
+/** What the cluster's level lets this node write: see floor/floor.ts. */
+export interface FloorView {
+  readonly isReached: boolean;
+  readonly yieldsLeadership: boolean;
+  entryFormat(group: GroupId): number;
+  admits(group: GroupId): boolean;
+  refusal(): RailkvError;
+}
 
 export interface NodeView {
   readonly config: NodeConfig;
@@ -27,6 +37,7 @@ export interface NodeView {
   >;
   /** This node's copy of the state of group 0. It may be out of date. */
   readonly view: PlacementView;
+  readonly floor: FloorView;
   readonly stopping: boolean;
   /** This node's own fitness to lead. */
   readonly condition: NodeCondition;

@@ -7,7 +7,7 @@
  */
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { LEVEL_OF, RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
+import { RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
 import { sameRange } from '../../rules/cluster/range-map.js';
 import type { LogEnd } from '../../store/group-recovery.js';
@@ -63,7 +63,6 @@ export async function recoverReplicas(
       throw stale(`node ${node}, which the plan declares lost, is reachable from node ${core.config.nodeId}`);
   for (const order of open) if (!order.isPending) check(core, order, core.host.get(order.group));
   for (const order of open) if (order.isOldPlan && order.takeOver) await checkOldPlan(core, order);
-  if (request.planFormat === RECOVERY_PLAN_FORMAT) await core.store.allowRedrawing();
   let changed = open.filter(({ replica }) => replica > 0).length;
   for (const order of open) {
     if (order.isPending) await applyTakeovers(core, orders);
@@ -251,9 +250,9 @@ async function takeOver(core: RecoveringCore, order: Order): Promise<void> {
 /** Group 0 can record a split from the parent's report only while the parent has the version of that split. An old plan has no other way. */
 function keepsRangeVersion({ view }: RecoveringCore, { group, meta }: HostedReplica, order: Order): boolean {
   const isUnrecorded = (view.group(group)?.epoch.rangeVersion ?? 0) < meta.epoch.rangeVersion;
-  const neverSplits = isPlacement(group) || (view.revision > 0 && view.level < LEVEL_OF.splits);
   return (
-    order.cuts.length === 0 && (neverSplits || order.keepsRangeVersion || (order.isOldPlan && isUnrecorded))
+    order.cuts.length === 0 &&
+    (isPlacement(group) || order.keepsRangeVersion || (order.isOldPlan && isUnrecorded))
   );
 }
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { salesToWire } from '../../proto/placement-names.js';
 import { LEVEL_OF } from '../../proto/versions.js';
-import { type PlacedGroup, wantedOf } from '../../shard/descriptor.js';
+import type { PlacedGroup } from '../../shard/descriptor.js';
 import { requestFromWire, requestToWire, wantedState } from '../../shard/intent.js';
 import { PlacementState } from '../../shard/placement-state.js';
 import { apply, BOOTSTRAP, line, MemoryBucket, machineOn } from '../../shard/testing/machine.js';
@@ -103,14 +103,13 @@ describe('the voters and the ack quorum', () => {
     expect(groups[1]?.intent?.requests).toEqual([]);
   });
 
-  it('are kept without an intent below the cluster level of intents', () => {
+  it('of a snapshot from before intents become the wanted ones', () => {
     const { groups } = restore({
-      level: LEVEL_OF.intents - 1,
+      level: 21,
       file: [5, 5, 3],
       later: (group) => ({ ...group, ackQuorum: 3 }),
     });
-    expect(groups.map(({ intent }) => intent)).toEqual([undefined, undefined]);
-    expect(wantedOf(groups[1]!, 5)).toMatchObject({ voters: 3, ackQuorum: 3 });
+    expect(groups[1]!.intent?.wanted).toMatchObject({ voters: 3, ackQuorum: 3 });
   });
 });
 

@@ -8,7 +8,7 @@ import { append } from '../../env/lists.js';
 import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
 import { inRange, PLACEMENT_GROUP, plainKey, sellsTickets } from '../../proto/keys.js';
-import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
+import { FLOOR_LEVEL, formatsOf } from '../../proto/versions.js';
 import { type GroupId, replicaId } from '../../raft/ids.js';
 import { PENDING_ERASURE_KEYS, type RestoreRecord, restoreKey } from '../../rules/cluster/restore-record.js';
 import {
@@ -127,7 +127,8 @@ export function planRestore(
   const recoveryEpoch = 1 + metas.reduce((highest, meta) => Math.max(highest, meta.recoveryEpoch), 0);
   const headRow = rows.get(HEAD_ROW);
   if (headRow === undefined) fail('group 0 was saved before its bootstrap');
-  const head = decodeHead(headRow);
+  const savedHead = decodeHead(headRow);
+  const head = { ...savedHead, level: Math.max(FLOOR_LEVEL, savedHead.level) };
   const revision = head.revision + 1;
   const nodes = config.nodes.map(({ labels, ...node }) =>
     nodeFromWire({ ...node, labels: { ...labels }, revision, level: head.level }),
@@ -164,7 +165,6 @@ export function planRestore(
         replica: replicaId(recoveryEpoch, at + 1),
       })),
     };
-    if (head.level < LEVEL_OF.intents) return group;
     // The group's snapshot may carry a direct request about the old nodes, which must count as adopted.
     const intent = firstIntent(wantedState(restored.voters, restored.ackQuorum));
     return withIntent(group, { ...intent, adoptedConfVersion: confVersion });
@@ -262,7 +262,7 @@ function firstEntries(
       ) ?? fail('no group owns the plain keys');
     const requestId = `${clusterId}-${at}`.slice(-64);
     const command = pb.Command.encode({ requestId, notAfterMs: timeMs + NOT_AFTER_AHEAD_MS_MAX, kvPut });
-    const entry = new CommandEntry(format === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : format, epoch.rangeVersion);
+    const entry = new CommandEntry(format, epoch.rangeVersion);
     entry.add({ caller: 'restore', seller: '' }, command.finish(), false, undefined);
     append(entries, group, entry.encode({ timeMs, latestMs: 0, nameDigest: false }));
   }

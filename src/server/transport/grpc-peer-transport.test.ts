@@ -1,17 +1,8 @@
 import { connect as connectTo, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  Client,
-  credentials,
-  Server,
-  ServerCredentials,
-  type ServerUnaryCall,
-  type ServiceError,
-  type sendUnaryData,
-} from '@grpc/grpc-js';
+import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
-import { asBytes } from '../../edge/grpc/method-handlers.js';
 import { call, callerMetadata, testEnv } from '../../edge/grpc/testing.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
@@ -303,9 +294,16 @@ describe('a handshake', () => {
       expect(['PEER_REFUSED', 'INVALID_REQUEST']).toContain(peerError(error).reason);
     }
     expect(b.frames).toEqual([]);
-    await expect(call(client, PEER.pullPlacement, {}, callerMetadata())).rejects.toMatchObject({
-      reason: 'PEER_REFUSED',
-    });
+    const { path, requestSerialize, responseDeserialize } = PEER.pullPlacementParts;
+    const pull = client.makeServerStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      {},
+      callerMetadata(),
+    );
+    const refused = await new Promise<ServiceError>((resolve) => pull.once('error', resolve));
+    expect(peerError(refused).reason).toBe('PEER_REFUSED');
     client.close();
   });
 
@@ -361,28 +359,6 @@ describe('a pull', () => {
       reason: 'MESSAGE_TOO_LARGE',
       message: expect.stringContaining('limits.peerMessage'),
     });
-  });
-
-  it('falls back to a single placement message for an older node', async () => {
-    const a = await start('a');
-    const old = new Server();
-    old.addService(
-      { pullPlacement: asBytes(PEER.pullPlacement) },
-      {
-        pullPlacement: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => {
-          const { sinceRevision } = PEER.pullPlacement.requestDeserialize(call.request);
-          respond(null, PEER.pullPlacement.responseSerialize({ revision: sinceRevision + 1 }));
-        },
-      },
-    );
-    const port = await new Promise<number>((bound, failed) =>
-      old.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, at) =>
-        error === null ? bound(at) : failed(error),
-      ),
-    );
-    a.transport.setPeers([{ nodeId: 'b', address: `127.0.0.1:${port}` }]);
-    expect(await a.transport.pullPlacement('b', { sinceRevision: 4 })).toMatchObject({ revision: 5 });
-    old.forceShutdown();
   });
 
   it('that is cancelled releases the resources of the other side', async () => {

@@ -2,7 +2,7 @@
  * The listener for other nodes. It has its own port and limits, separate from the client listener, and serves only the Peer
  * service. A call is trusted only after its Hello has been accepted.
  */
-import type { ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
+import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
 import { failureOf } from '../../edge/failure.js';
 import { grpcStatus } from '../../edge/grpc/call-status.js';
 import { widenWindow } from '../../edge/grpc/http2-stream.js';
@@ -69,14 +69,11 @@ export class PeerServer {
       {
         exchange: asBytes(PEER.exchange),
         pullSnapshot: asBytes(PEER.pullSnapshot),
-        pullPlacement: asBytes(PEER.pullPlacement),
         pullPlacementParts: asBytes(PEER.pullPlacementParts),
       },
       {
         exchange: (call: Exchange) => this.#exchange(call),
         pullSnapshot: (call: ServerWritableStream<Buffer, Buffer>) => void this.#pullSnapshot(call),
-        pullPlacement: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) =>
-          void this.#pullPlacement(call, respond),
         pullPlacementParts: (call: ServerWritableStream<Buffer, Buffer>) =>
           void this.#pullPlacementParts(call),
       },
@@ -159,17 +156,6 @@ export class PeerServer {
       call.end();
     } catch (error) {
       this.#fail(call, error, method.path);
-    }
-  }
-
-  async #pullPlacement(call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): Promise<void> {
-    const method = PEER.pullPlacement;
-    try {
-      this.#checkHello(call, helloOf(call.metadata));
-      const request = decodeRequest(method.requestDeserialize, call.request);
-      respond(null, method.responseSerialize(await this.handlers.pullPlacement(request)));
-    } catch (error) {
-      respond(grpcStatus(failureOf(error, this.env.log, { path: method.path })));
     }
   }
 

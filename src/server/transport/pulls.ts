@@ -2,13 +2,7 @@
  * Pulls snapshots and placement data from a peer. The receiver sets the pace, uses a separate connection, and gives up on a
  * stall.
  */
-import {
-  type CallOptions,
-  type Client,
-  type ClientReadableStream,
-  type ServiceError,
-  status,
-} from '@grpc/grpc-js';
+import type { CallOptions, Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -79,10 +73,7 @@ export async function* pullSnapshot(
   }
 }
 
-/**
- * Pulls placement data in parts, so that any number of groups fits. It falls back to one message for older peers that lack that
- * method.
- */
+/** Pulls placement data in parts, so that any number of groups fits. */
 export async function pullPlacement(
   client: Client,
   hello: pb.Hello.$Properties,
@@ -96,7 +87,6 @@ export async function pullPlacement(
     for await (const part of stream) parts.push(part as pb.PlacementDelta.$Properties);
   } catch (error) {
     if (!isServiceError(error)) throw error;
-    if (error.code === status.UNIMPLEMENTED) return await pullWhole(client, hello, request, clock);
     throw peerError(error);
   }
   const whole = joinDelta(parts);
@@ -106,36 +96,6 @@ export async function pullPlacement(
       'a peer returned an empty response to a request for the state of the placement driver',
     );
   return whole;
-}
-
-function pullWhole(
-  client: Client,
-  hello: pb.Hello.$Properties,
-  request: pb.PullPlacementRequest.$Properties,
-  clock: Clock,
-): Promise<pb.PlacementDelta.$Properties> {
-  const method = PEER.pullPlacement;
-  return new Promise((resolve, reject) => {
-    client.makeUnaryRequest(
-      method.path,
-      method.requestSerialize,
-      method.responseDeserialize,
-      request,
-      helloMetadata(hello),
-      { deadline: clock.wallMs() + PLACEMENT_DEADLINE_MS },
-      (error, response) => {
-        if (error) reject(peerError(error));
-        else if (response) resolve(response);
-        else
-          reject(
-            new RailkvError(
-              'UNREACHABLE',
-              'a peer returned an empty response to a request for the state of the placement driver',
-            ),
-          );
-      },
-    );
-  });
 }
 
 function isServiceError(error: unknown): error is ServiceError {

@@ -6,7 +6,6 @@
 
 import type { pb } from '../../proto/index.js';
 import { NODE_HEALTHS, type NodeHealth } from '../../proto/placement-names.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { LatestReports } from './reports.js';
@@ -21,8 +20,6 @@ export interface MarkTimes {
 
 /**
  * Returns the changes of node health, version and address that group 0 should record.
- * @param level the cluster level (see ../cluster-level.ts). Address changes are recorded only once it has reached
- *   `LEVEL_OF.moves`.
  * @param lost the nodes that a recovery has declared lost. They are down immediately, so that no new group is placed on them.
  */
 export function marksOf(
@@ -30,7 +27,6 @@ export function marksOf(
   latestReports: Pick<LatestReports, 'node'>,
   settings: PlacementSettings,
   times: MarkTimes,
-  level: number,
   lost: readonly string[] = [],
 ): pb.NodeMark.$Properties[] {
   return nodes.flatMap((node) => {
@@ -38,7 +34,7 @@ export function marksOf(
     const report = latestReports.node(node.node)?.report ?? {};
     const version = report.version ?? '';
     const health = lost.includes(node.node) ? 'down' : healthOf(node, latestReports, settings, times);
-    const moved = level >= LEVEL_OF.moves ? newAddresses(node, report) : {};
+    const moved = newAddresses(node, report);
     const same = health === node.health && (version === '' || version === node.version);
     if (same && Object.keys(moved).length === 0) return [];
     return [{ nodeId: node.node, health: NODE_HEALTHS.indexOf(health), version, ...moved }];
@@ -47,7 +43,7 @@ export function marksOf(
 
 type Addresses = Pick<pb.NodeMark.$Properties, 'peerAddress' | 'clientAddress'>;
 
-/** Returns the reported addresses that differ from the stored ones. Older versions report no addresses. */
+/** Returns the reported addresses that differ from the stored ones. */
 function newAddresses(
   held: PlacedNode,
   { peerAddress, clientAddress }: pb.NodeReport.$Properties,

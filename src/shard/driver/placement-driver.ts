@@ -106,7 +106,6 @@ export class PlacementDriver {
       this.parts.latestReports,
       settings,
       times,
-      view.level,
       lostNodes(view.recoveries),
     );
     if (marks.length > 0) commands.push({ markNodes: { marks } });

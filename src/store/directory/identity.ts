@@ -6,7 +6,7 @@
  */
 import { die } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
-import { DIRECTORY_FORMAT, FIRST_DIRECTORY_FORMAT } from '../../proto/versions.js';
+import { DIRECTORY_FORMAT, FLOOR_DIRECTORY_FORMAT } from '../../proto/versions.js';
 import type { Disk } from '../engine.js';
 import { SlotFile } from '../log/slot-file.js';
 import { StoreError } from '../store-error.js';
@@ -65,7 +65,7 @@ export async function createIdentity(disk: Disk, cluster: string, node: string):
   const payload = encode({
     cluster,
     node,
-    format: FIRST_DIRECTORY_FORMAT,
+    format: FLOOR_DIRECTORY_FORMAT,
     incarnation: 0,
     bootIds: [],
     starts: [],
@@ -118,7 +118,8 @@ export function checkIdentity(
 }
 
 /**
- * Increments the start counter and records the boot id. Await it before this process writes anything else.
+ * Increments the start counter, records the boot id, and makes the releases before the floor refuse the directory.
+ * Await it before this process writes anything else.
  * @param bootId the new boot id: a random number above 0
  * @param batch the number of the log's last batch, at which the previous boot ended
  */
@@ -130,7 +131,8 @@ export async function raiseIncarnation(
 ): Promise<NodeIdentity> {
   const bootIds = [bootId, ...identity.bootIds].slice(0, BOOT_IDS_MAX);
   const starts = [batch, ...identity.starts].slice(0, BOOT_IDS_MAX);
-  const raised = { ...identity, incarnation: identity.incarnation + 1, bootIds, starts };
+  const format = Math.max(identity.format, FLOOR_DIRECTORY_FORMAT);
+  const raised = { ...identity, format, incarnation: identity.incarnation + 1, bootIds, starts };
   await file.write(encode(raised));
   return raised;
 }

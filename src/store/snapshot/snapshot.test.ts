@@ -13,6 +13,7 @@ import {
   newDisk,
   newGroup,
   openNode,
+  rowsIn,
   run,
   TEST_LIMITS,
   testEnv,
@@ -35,7 +36,6 @@ describe('a snapshot', () => {
       expect(state.digest()).toEqual(from.digest());
       expect(text(state.meta.host)).toBe('host row');
       expect(await planOf(state, 'jinghu', 'G2')).toBe('G2p@50');
-      expect(await state.view([]).keys(EVENTS, '', 'z', 9)).toHaveLength(1);
       await scrubbed(state);
       const log = store.log.group(2);
       expect([log.firstIndex(), log.lastIndex(), log.term(50), log.chainInMemory(50)]).toEqual([
@@ -49,6 +49,7 @@ describe('a snapshot', () => {
       store = await openNode(disk);
       expect(store.replicas()).toMatchObject([{ kind: 'live', group: 2 }]);
     }
+    expect(await rowsIn(disk, EVENTS)).toHaveLength(1);
   });
 
   test('is synced a batch at a time, however small its chunks are', async () => {

@@ -11,6 +11,7 @@ import {
   newDisk,
   newGroup,
   openNode,
+  rowsIn,
   run,
   testEnv,
   text,
@@ -142,28 +143,15 @@ describe('the rows of a group', () => {
     expect(() => state.load(EVENTS)).toThrow();
   });
 
-  test('events are read in order, those not yet checkpointed included, and are outside the digest', async () => {
+  test('events are stored, and are outside the digest', async () => {
     const { disk, state } = await world();
     for (const name of ['a', 'b', 'c', 'd', 'e']) state.put(EVENTS, name, value(name));
     await state.checkpoint({ index: 5, term: 1 }, {});
     state.put(EVENTS, 'b', undefined);
     state.put(EVENTS, 'f', value('f'));
-    const names = async (from: string, limit: number) => {
-      const view = state.view([EVENTS]);
-      const found = await view.keys(EVENTS, from, 'z', limit);
-      await view.close();
-      return found.join('');
-    };
-    expect([await names('', 10), await names('b', 2), await names('d', 2), await names('f', 9)]).toEqual([
-      'acdef',
-      'cd',
-      'de',
-      'f',
-    ]);
     expect(state.digest()).toEqual(ZERO_DIGEST);
     await state.checkpoint({ index: 6, term: 1 }, {});
-    const again = await reopen(disk);
-    expect((await again.view([]).keys(EVENTS, '', 'z', 10)).join('')).toBe('acdef');
+    expect((await rowsIn(disk, EVENTS)).join('')).toBe('acdef');
   });
 
   test('the digest is the sum of the hashes of all rows, whatever way they came', async () => {

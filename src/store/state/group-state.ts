@@ -30,7 +30,6 @@ import {
   type Span,
 } from './physical-key.js';
 import { readBucket, storedDigest, storedValue } from './read-bucket.js';
-import { type BucketChanges, RowsView } from './rows-view.js';
 import { exportChunks, type PinnedSnapshot, pinSnapshot } from './snapshot-export.js';
 import { storedSize } from './stored-size.js';
 
@@ -238,19 +237,6 @@ export class GroupState implements PagedStore {
   /** The number of paged buckets, such as runs, that got their first row since the last checkpoint began. */
   get newBuckets(): number {
     return this.#created;
-  }
-
-  /** A point-in-time view of these buckets that does not load them. Call the state machine's `flush()` first, and close the view. */
-  view(buckets: readonly BucketId[]): RowsView {
-    if (this.#closed) fail(`group ${this.group} is closed`);
-    const changes = new Map<BucketId, BucketChanges>();
-    // Copy the pending changes, including those that a running checkpoint is writing. The view is then correct whether or not the
-    // engine's snapshot already contains that checkpoint.
-    for (const bucket of buckets) {
-      const loaded = this.#loaded.get(bucket);
-      if (loaded?.isDirty === true) changes.set(bucket, new Map(loaded.changes()));
-    }
-    return new RowsView(this.parts.engine.snapshot(), changes);
   }
 
   /**

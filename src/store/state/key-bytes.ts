@@ -1,20 +1,4 @@
 /** The bytes of database keys that both the storage layer and the state machines know. They are part of the storage format. */
-import {
-  BOOKS_DIRECTORY_FORMAT,
-  CORRECTIONS_DIRECTORY_FORMAT,
-  DISRUPTIONS_DIRECTORY_FORMAT,
-  FACTS_DIRECTORY_FORMAT,
-  KEY_TREE_DIRECTORY_FORMAT,
-  LEDGER_DIRECTORY_FORMAT,
-  LIFE_CYCLE_DIRECTORY_FORMAT,
-  LINKS_DIRECTORY_FORMAT,
-  LOCKS_DIRECTORY_FORMAT,
-  PARTIES_DIRECTORY_FORMAT,
-  REDRAWING_DIRECTORY_FORMAT,
-  REVISIONS_DIRECTORY_FORMAT,
-  SHARED_GROUPS_DIRECTORY_FORMAT,
-  TERMS_DIRECTORY_FORMAT,
-} from '../../proto/versions.js';
 import type { RowKey } from './bucket.js';
 
 // --- the first byte of a bucket's id. That of a run is SPACE_LINES of proto/keys.ts ---
@@ -67,26 +51,17 @@ export const ROW_AISLES: RowKey = 'a';
 /** The group notifies the buyer of an order with a price in every sales mode, and keeps a paid order until it is archived. */
 export const ROW_BOOKS: RowKey = 'b';
 
-interface FormatRow {
-  /** The oldest format of a data directory that may contain the row. */
-  readonly format: number;
-  /** A marker is an empty row, which only records that the group has begun to use a feature. */
-  readonly isMarker: boolean;
-}
-
-export const FORMAT_ROWS: ReadonlyMap<RowKey, FormatRow> = new Map([
-  [ROW_LEDGER, { format: LEDGER_DIRECTORY_FORMAT, isMarker: false }],
-  [ROW_KEYS, { format: KEY_TREE_DIRECTORY_FORMAT, isMarker: false }],
-  [ROW_TERMS, { format: TERMS_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_LIFE_CYCLE, { format: LIFE_CYCLE_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_CORRECTIONS, { format: CORRECTIONS_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_REVISIONS, { format: REVISIONS_DIRECTORY_FORMAT, isMarker: false }],
-  [ROW_LINKS, { format: LINKS_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_LOCKS, { format: LOCKS_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_SHARED, { format: SHARED_GROUPS_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_FACTS, { format: FACTS_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_DISRUPTIONS, { format: DISRUPTIONS_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_PARTIES, { format: PARTIES_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_AISLES, { format: REDRAWING_DIRECTORY_FORMAT, isMarker: true }],
-  [ROW_BOOKS, { format: BOOKS_DIRECTORY_FORMAT, isMarker: true }],
+/** A marker is an empty row, which only records that the group has begun to use a feature. */
+export const MARKER_ROWS: ReadonlySet<RowKey> = new Set([
+  ROW_TERMS,
+  ROW_LIFE_CYCLE,
+  ROW_CORRECTIONS,
+  ROW_LINKS,
+  ROW_LOCKS,
+  ROW_SHARED,
+  ROW_FACTS,
+  ROW_DISRUPTIONS,
+  ROW_PARTIES,
+  ROW_AISLES,
+  ROW_BOOKS,
 ]);

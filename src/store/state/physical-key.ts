@@ -29,7 +29,6 @@ import {
   BUCKET_PLACEMENT,
   BUCKET_PLAIN,
   BUCKET_REQUEST_TREE,
-  ORDERS_ROW_PREFIX,
 } from './key-bytes.js';
 
 const TABLE_META = 1;
@@ -190,20 +189,6 @@ export function decodeRowKey(key: Uint8Array): { bucket: BucketId; row: RowKey }
   const bucket = text.slice(0, length);
   const place = text.slice(length);
   return { bucket, row: isLineIndex(bucket) ? place.slice(-1) + place.slice(0, -1) : place };
-}
-
-/** Whether the key belongs to a row that holds several orders, either installed or in a staged snapshot. */
-export function isOrdersRow(key: Uint8Array): boolean {
-  const table = key[0] === TABLE_STAGED ? STAGED_BYTES : 0;
-  if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_LINES) return false;
-  let components = 0;
-  for (let at = table + 2; at < key.length; at += 1) {
-    if (key[at] !== 0) continue;
-    at += 1; // the next byte distinguishes an escaped zero from the end of a component
-    if (key[at] === 0) components += 1;
-    if (components === 3) return key[at + 1] === ORDERS_ROW_PREFIX.charCodeAt(0);
-  }
-  return false;
 }
 
 /** Returns the one-letter row key if the key belongs to such a row of the group itself, either installed or in a staged snapshot. */

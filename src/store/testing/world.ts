@@ -8,6 +8,7 @@ import { MemoryDisk, type MemoryDiskOptions } from '../memory/memory-disk.js';
 import { NodeStore } from '../node-store.js';
 import type { GroupMeta } from '../state/group-meta.js';
 import type { GroupState } from '../state/group-state.js';
+import { decodeRowKey, rowKey } from '../state/physical-key.js';
 
 export class FatalError extends Error {}
 
@@ -122,3 +123,12 @@ export async function newGroup(store: NodeStore, meta: GroupMeta): Promise<Group
 export const value = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text));
 export const text = (bytes: Uint8Array | undefined): string | undefined =>
   bytes === undefined ? undefined : Buffer.from(bytes).toString();
+
+/** Returns the keys of a bucket's stored rows. It stops the node, because a database can be opened only once. */
+export async function rowsIn(disk: MemoryDisk, bucket: string): Promise<string[]> {
+  disk.crash();
+  const engine = await disk.openEngine('state', { create: false });
+  const pairs = await engine.scan({ gte: rowKey(bucket, ''), lt: rowKey(bucket, 'z') }, 100, 2 ** 20);
+  await engine.close();
+  return pairs.map(({ key }) => decodeRowKey(key)?.row ?? '');
+}

@@ -1,11 +1,10 @@
 /**
  * The empty marker rows that record which entry formats a ticket group has begun to use. Behaviour of such a format must depend on
  * its marker and never on the format of the current entry, because entries that only process deadlines always have format 1.
- * Writing a marker also raises the format of the data directory (see `format-upgrade.ts`).
  */
 
 import type { RowKey } from '../state/bucket.js';
-import { FORMAT_ROWS } from '../state/key-bytes.js';
+import { MARKER_ROWS } from '../state/key-bytes.js';
 
 /** A marker's key is one lowercase letter. */
 const bitOf = (row: RowKey): number => 1 << (row.charCodeAt(0) - 'a'.charCodeAt(0));
@@ -17,7 +16,7 @@ export class FormatMarkers {
   #lastList: readonly RowKey[] | undefined;
 
   get rows(): Iterable<RowKey> {
-    return [...FORMAT_ROWS.keys()].filter((row) => this.has(row));
+    return [...MARKER_ROWS].filter((row) => this.has(row));
   }
 
   has(row: RowKey): boolean {
@@ -38,7 +37,7 @@ export class FormatMarkers {
 
   /** Loads a stored row of the group. @returns false if the row is not a marker */
   adoptRow(row: RowKey): boolean {
-    if (!FORMAT_ROWS.get(row)?.isMarker) return false;
+    if (!MARKER_ROWS.has(row)) return false;
     this.#bits |= bitOf(row);
     return true;
   }

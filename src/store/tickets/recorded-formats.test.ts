@@ -54,7 +54,7 @@ const RECORDED = [
   '705df69e90833a4b', // 20
   'b0c742b937a07435', // 21
   '835454cf3541cbb5', // 22
-  '8e36b546bc4adf08', // 23
+  '8c73f9a14409c1f7', // 23
 ];
 
 const LIVES = [randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun].flatMap((lives) =>

@@ -373,8 +373,9 @@ describe('an entry', () => {
   });
 
   it('below format 10 writes what it changed in one row, whose events are in order', () => {
-    const replica = onSale();
+    const replica = new Replica();
     replica.format = LEDGER_ENTRY_FORMAT;
+    replica.one(T0, publish());
     const held = purchase({ holdMs: MINUTE }, { requestId: 'h' });
     replica.send(
       T0,
@@ -389,6 +390,18 @@ describe('an entry', () => {
       [pb.EventKind.EVENT_KIND_HELD, 'h'],
       [pb.EventKind.EVENT_KIND_SOLD, 's'],
     ]);
+  });
+
+  it.each([
+    [22, true],
+    [23, false],
+  ])('that expires a hold in a group of format %i writes an event row: %s', (format, writes) => {
+    const replica = new Replica();
+    replica.format = format;
+    replica.one(T0, publish());
+    replica.one(T0, purchase({ holdMs: MINUTE }));
+    replica.apply(replica.machine.expireEntry(T0 + MINUTE));
+    expect(replica.store.rowsOf(eventsBucket(7)).has(eventRow(replica.index))).toBe(writes);
   });
 
   it('below format 10 drops event rows that are too old', () => {

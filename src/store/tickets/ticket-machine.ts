@@ -10,9 +10,10 @@ import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import { dividesTag } from '../../proto/kv-txn.js';
 import {
+  AISLES_ENTRY_FORMAT,
+  BOOKS_ENTRY_FORMAT,
   ENTRY_FORMAT,
   ENTRY_FORMAT_MAX,
-  KEY_RANGES_ENTRY_FORMAT,
   SWEEPS_ENTRY_FORMAT,
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
@@ -112,7 +113,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.digestNamed = entry.nameDigest;
     const { state } = this;
     const rules = rulesOf(entry.format);
-    const events = rules.omitsEventRows ? undefined : new EntryEvents();
+    const events = rules.omitsEventRows || state.keepsBooks ? undefined : new EntryEvents();
     state.outbox.index = context.index;
     this.#enableFeatures(rules, entry);
     const ahead = rules.setsTimeBack && isAhead(state.timeMs, entry);
@@ -178,8 +179,14 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return this.state.timeMs > 0 && !this.state.revisions.isCounting;
   }
 
+  /** The newest format that the group has used. It is 0 if that is older than the floor's, or if the group's rows are not loaded yet. */
+  get markedFormat(): number {
+    if (this.state.keepsBooks) return BOOKS_ENTRY_FORMAT;
+    return this.state.countsAisles ? AISLES_ENTRY_FORMAT : 0;
+  }
+
   /** An entry that moves the next rows of the hash buckets into the key tree, and makes the group use the given format. */
-  migrationEntry(timeMs: number, format = KEY_RANGES_ENTRY_FORMAT): Uint8Array {
+  migrationEntry(timeMs: number, format: number): Uint8Array {
     return pb.CommandEntry.encode({ format, timeMs, migrateKeys: true }).finish();
   }
 

@@ -1,7 +1,6 @@
 /** Renders a recovery plan as text and as JSON: which replicas survive, which are discarded, and which sales may be lost. */
 
 import { contentOf } from '../../../health/group-content.js';
-import { runsOlderRelease } from '../../../ops/recovery/plan-refusals.js';
 import type {
   PlannedCut,
   PlannedGroup,
@@ -73,7 +72,6 @@ export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours)
       ? 'a continuous backup may have sales that the surviving nodes lack: check railkv backup list before you apply this plan (docs/operations.md, Lost quorum)\n'
       : '',
     renderLed(plan, survey, colours),
-    ...renderVersions(plan, survey, colours),
     plan.healthy > 0
       ? `${plural(plan.healthy, 'group')} can elect a leader and ${plan.healthy === 1 ? 'is' : 'are'} left alone\n`
       : '',
@@ -113,20 +111,6 @@ function renderRanges(
 
 const keysOf = ({ start, end, owner }: PlannedCut): string =>
   contentOf(owner, { start: Buffer.from(start, 'hex'), end: Buffer.from(end, 'hex') });
-
-function renderVersions({ format, groups }: RecoveryPlan, { nodes }: Survey, { yellow }: Colours): string[] {
-  if (format === RECOVERY_PLAN_FORMAT)
-    return [
-      `${yellow('no downgrade:')} after this plan, releases before 0.9 refuse the data directories, even if the level is held\n`,
-    ];
-  const older = nodes
-    .filter(runsOlderRelease)
-    .filter(({ nodeId }) => groups.some(({ survivor }) => survivor.node === nodeId));
-  return older.map(
-    ({ nodeId }) =>
-      `${yellow('warning:')} node ${nodeId} runs a release before 0.9, which does not stop paid sales until the reconciliation, and can leave its groups on one disk: upgrade it first if you can\n`,
-  );
-}
 
 const paintOf = ({ loss }: PlannedGroup, { red, yellow, green }: Colours) =>
   loss.mayLose ? red : loss.unlessLowered === true ? yellow : green;

@@ -5,19 +5,18 @@
 
 import { mayAdmitToRoom } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { pb } from '../../../proto/index.js';
+import type { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import type { CallerRole } from '../../../proto/principal.js';
-import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
-import { UNLESS_HELD } from '../../../rules/cluster/level-hold.js';
+import { needsNewLevel } from '../../../rules/cluster/level-hold.js';
 import type { Capabilities } from '../../../rules/cluster/node-faults.js';
 import { salesStopped } from '../../../rules/cluster/restore-record.js';
-import { usesLinks } from '../../../rules/orders/order-links.js';
 import { passengerIdRefusal } from '../../../rules/orders/passenger-id.js';
 import { roomOfRun } from '../../../rules/orders/rooms.js';
 import { routeToWire } from '../../../shard/descriptor.js';
-import { levelNeeded } from '../../../store/tickets/commands/command-levels.js';
+import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
 import type { NodeView } from '../node-view.js';
 import { lossOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
@@ -37,12 +36,8 @@ export class CommandChecks {
     private readonly ownCondition: { readonly can: Capabilities },
     private readonly installs: { isInstalling(group: GroupId): boolean },
     /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
-    private readonly outbox: {
-      readonly consumers: {
-        readonly addresses: readonly string[];
-        readonly all: Iterable<{ readonly address: string; readonly name: string; readonly level: number }>;
-        notifiersBelow(level: number): readonly string[];
-      };
+    outbox: {
+      readonly consumers: { readonly addresses: readonly string[] };
     },
   ) {
     this.payments = new PaymentChecks(node, outbox, (action) => this.#placementUnknown(action));
@@ -55,6 +50,7 @@ export class CommandChecks {
     if (replica.divergence !== undefined)
       return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
     const { group, raft } = replica;
+    if (!this.node.floor.admits(group)) return this.node.floor.refusal();
     const { configuration } = raft;
     if (!this.ownCondition.can.votes)
       return new RailkvError(
@@ -117,76 +113,32 @@ export class CommandChecks {
     });
   }
 
-  /**
-   * Returns the reason why GetOutcome (the query for the result of an earlier request) cannot be served now, if any. After a
-   * restart, the node does not know which entry formats all nodes support until it has received the state of group 0. Meanwhile
-   * it writes the oldest format, with which an outcome could still change after GetOutcome has reported it.
-   */
-  outcomeBlocker(): RailkvError | undefined {
-    return this.node.view.revision > 0 ? undefined : this.#placementUnknown('report outcomes');
+  /** The format of the group's next entry of commands. */
+  commandFormat({ group }: HostedReplica): number {
+    return this.node.floor.entryFormat(group);
   }
 
-  /** The latest format for an entry of commands that every replica in this cluster can read. */
-  commandFormat(): number {
-    const { entry } = formatsOf(this.node.view.level);
-    return entry === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : entry; // the split format is not used for commands
-  }
-
-  /**
-   * Rejects a command that uses a feature above the cluster's level (the feature version that all nodes support), because
-   * replicas would apply it differently. For example, an older node would ignore a train run's boarding and alighting rules and
-   * sell forbidden journeys. It would also reject a run with many stops that the other replicas publish.
-   */
-  levelBlocker(command: pb.Command.$Properties): RailkvError | undefined {
-    const { level, revision } = this.node.view;
-    const needed = levelNeeded(command, level);
-    if (needed === undefined) return undefined;
-    if (revision === 0) return this.#placementUnknown('accept this command');
-    return new RailkvError(
-      'VERSION_TOO_OLD',
-      `${needed.what}: that needs the cluster to be at level ${needed.level}, and it is at level ${level}. The level rises automatically once every node runs a version that supports it, ${UNLESS_HELD}`,
-    );
-  }
-
-  /**
-   * Rejects a change to a published train run while a connected notification service is too old to notify passengers of it. That
-   * service would mark those notifications as failed.
-   */
-  amendBlocker(): RailkvError | undefined {
-    const [old] = this.outbox.consumers.notifiersBelow(LEVEL_OF.lifeCycle);
-    if (old === undefined) return undefined;
-    return new RailkvError(
-      'VERSION_TOO_OLD',
-      `the notification service ${old} is too old to notify passengers of an amendment or a delay: upgrade or stop it, and try again`,
-    );
-  }
-
-  /**
-   * Rejects a suspension while any connected service is too old for it. An old notification service cannot send its messages, and an
-   * old order service would charge a fee for the refund that those messages promise to be free.
-   */
-  suspendBlocker({ action }: pb.Suspend.$Properties): RailkvError | undefined {
-    if (action !== pb.Suspend.Action.ACTION_SUSPEND) return undefined;
-    return this.#oldServiceBlocker(LEVEL_OF.corrections, 'a suspended run');
-  }
-
-  #oldServiceBlocker(needed: number, feature: string): RailkvError | undefined {
-    const old = [...this.outbox.consumers.all].find(({ level }) => level < needed);
-    if (old === undefined) return undefined;
-    return new RailkvError(
-      'VERSION_TOO_OLD',
-      `the service process ${old.address || old.name} is too old to handle ${feature}: upgrade or stop it, and try again`,
-    );
+  /** Rejects a command that a node of the previous release would apply differently, while the level still admits such a node. */
+  levelBlocker(replica: HostedReplica, command: pb.Command.$Properties): RailkvError | undefined {
+    const isNew = command.extendHold || (command.purchase ?? command.confirm)?.external;
+    if (!isNew || this.commandFormat(replica) >= BOOKS_ENTRY_FORMAT) return undefined;
+    if (!this.node.floor.isReached) return this.#placementUnknown('accept this command');
+    const feature = command.extendHold ? 'extending a hold' : 'an external reference and amount';
+    return new RailkvError('VERSION_TOO_OLD', needsNewLevel(feature));
   }
 
   /** Returns the entry, marked if it must give no seat to a waiter. */
   pausing(replica: HostedReplica, entry: Uint8Array): Uint8Array {
-    return pausing(this.node.view, replica, entry);
+    return pausing(this.node, replica, entry);
   }
 
-  /** True if orders record their changes until the buyer has been notified of them. */
-  get recordsOrderChanges(): boolean {
-    return this.node.view.sales !== 'open';
+  /**
+   * Whether orders record their changes until the buyer has been notified of them. A node that does not know the sales mode yet keeps
+   * the group's own setting.
+   */
+  recordsOrderChanges({ state }: TicketMachine): boolean {
+    const { view } = this.node;
+    return view.revision === 0 ? state.notifiesAll : view.sales !== 'open';
   }
 
   /**
@@ -214,10 +166,6 @@ export class CommandChecks {
       throw this.#placementUnknown('determine whether the run has a waiting room');
     const stop = this.salesStop(meta);
     if (stop) return stop;
-    // An old service could receive the payment's webhook or the buyer's next request, and could complete neither.
-    const tooOld =
-      usesLinks(purchase) && this.#oldServiceBlocker(LEVEL_OF.links, 'linked and waiting orders');
-    if (tooOld) return tooOld;
     return (
       passengerIdRefusal(purchase.passengers) ?? this.#roomBlocker(replica, role, routed?.room ?? 0, purchase)
     );
@@ -241,8 +189,7 @@ export class CommandChecks {
 
   /**
    * Rejects a purchase on a train run that is sold through a waiting room, unless an order service states that this room has
-   * admitted the buyer. A service that is too old, or has not noticed the room yet, therefore cannot bypass the room. The errors
-   * reuse reason codes that existed before waiting rooms, so that every released client can decode them.
+   * admitted the buyer. A service that has not noticed the room yet therefore cannot bypass it.
    * @param admittedBy the serial number of the room that admitted the buyer according to the request, or 0 if it names none
    */
   #roomBlocker(

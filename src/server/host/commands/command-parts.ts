@@ -29,8 +29,6 @@ export class CommandPart {
   readonly ids: string[] = [];
   /** True if the request id was sent before, so that the command may already have run. */
   readonly maybeDone: boolean[] = [];
-  /** The positions of the commands on orders whose sender does not know linked orders. */
-  predatingLinks: Set<number> | undefined;
 
   constructor(readonly requester: Requester) {}
 
@@ -47,12 +45,6 @@ export class CommandPart {
     this.sequences.push(sequence);
     this.ids.push(id);
     this.maybeDone.push(maybeDone);
-  }
-
-  /** Adds the last command to `predatingLinks`. */
-  markPredatingLinks(): void {
-    this.predatingLinks ??= new Set();
-    this.predatingLinks.add(this.commands.length - 1);
   }
 
   /** A share that covers the whole part. */

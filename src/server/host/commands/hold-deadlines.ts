@@ -19,7 +19,7 @@ import { cannotPause, pausing } from './waitlist-pause.js';
  */
 const RETRY_MS = 1_000;
 
-export type ExpiringNode = Pick<NodeView, 'env' | 'host' | 'view'> & SpaceView;
+export type ExpiringNode = Pick<NodeView, 'env' | 'host' | 'view' | 'floor'> & SpaceView;
 
 export class HoldDeadlines {
   readonly #due = new DeadlineHeap();
@@ -61,16 +61,15 @@ export class HoldDeadlines {
   #expire(group: GroupId, wallMs: number, nowMs: number): void {
     const replica = this.node.host.get(group);
     if (replica === undefined || !replica.isLeader) return;
-    const { view } = this.node;
     const wait =
       this.node.liveness.clocks.isOwnSuspect() ||
       replica.inFlight.unapplied > 0 ||
-      cannotPause(view, replica) ||
+      cannotPause(this.node, replica) ||
       !canCommit(this.node.liveness, replica) ||
       appendRefusal(this.node, replica) !== undefined;
     const proposed =
       !wait &&
-      replica.propose(pausing(view, replica, replica.machine.expireEntry(wallMs)), NO_WAITER) === 'ok';
+      replica.propose(pausing(this.node, replica, replica.machine.expireEntry(wallMs)), NO_WAITER) === 'ok';
     if (!proposed) this.#ordered.set(group, nowMs + RETRY_MS);
   }
 }

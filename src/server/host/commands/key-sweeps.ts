@@ -5,7 +5,6 @@
  * A group that is too full to take new data also drops its tombstones early, because deleting a small key would otherwise free nothing
  * for a day. Only the leader looks at the disks. Request records never go early, because a retry would then run twice.
  */
-import { LEVEL_OF } from '../../../proto/versions.js';
 import type { NodeView } from '../node-view.js';
 import type { CommandChecks } from './command-checks.js';
 import { NO_WAITER } from './entry-waiter.js';
@@ -31,7 +30,7 @@ export class KeySweeps {
   readonly #searches = new WeakMap<TicketReplica, Search>();
 
   constructor(
-    private readonly node: Pick<NodeView, 'env' | 'view'>,
+    private readonly node: Pick<NodeView, 'env'>,
     private readonly registry: { led(): Iterable<TicketReplica> },
     private readonly checks: Pick<CommandChecks, 'blocker' | 'spaceBlocker'>,
   ) {}
@@ -39,7 +38,6 @@ export class KeySweeps {
   /** Called about once a second. */
   findGroups(): void {
     this.#replicas = [];
-    if (this.node.view.level < LEVEL_OF.keySweeps) return;
     for (const replica of this.registry.led())
       if (replica.machine.state.nextSweepMs !== undefined) this.#replicas.push(replica);
   }

@@ -17,7 +17,7 @@ export const VIEW_AGE_MS_MAX = 10_000;
 
 type Asker = Sender & { readonly role: CallerRole };
 
-/** The agency that sends a command, or for which a service sends it. An older service or gateway names it only in the buyer id. */
+/** The agency that sends a command, or for which a service sends it. */
 const agencyBehind = ({ role, caller, soldBy }: Asker): string | undefined =>
   role === 'agency' || role === 'service' ? agencyOf(sellerOf(caller, soldBy)) : undefined;
 

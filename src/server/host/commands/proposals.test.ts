@@ -19,7 +19,7 @@ const META = {
 const NO_BLOCKERS = {
   blocker: () => undefined,
   spaceBlocker: () => undefined,
-  outcomeBlocker: () => undefined,
+  recordsOrderChanges: () => false,
   levelBlocker: () => undefined,
   pausing: (_: unknown, entry: Uint8Array) => entry,
   payments: { confines: () => false, refusal() {} },
@@ -63,7 +63,6 @@ function soldOut(queuedCommandsMax: number) {
     ...NO_BLOCKERS,
     notLeader: () => new RailkvError('NOT_LEADER', 'another leads'),
     epochStale: () => new RailkvError('EPOCH_STALE', 'it is elsewhere'),
-    recordsOrderChanges: false,
     commandFormat: () => 1,
     latestMs: () => 0,
   } as unknown as CommandChecks;
@@ -156,7 +155,6 @@ describe('a command', () => {
 
 describe('a GetOutcome command', () => {
   it('is rejected while the cluster level is unknown, or if its notAfter is too far ahead', async () => {
-    let blocker: RailkvError | undefined = new RailkvError('NO_LEADER', 'not yet');
     const replica = {
       group: 2,
       isLeader: true,
@@ -164,7 +162,7 @@ describe('a GetOutcome command', () => {
       machine: { state: { timeMs: 9_000_000_000_000 } },
       activate: () => {},
     };
-    const checks = { ...NO_BLOCKERS, outcomeBlocker: () => blocker } as unknown as CommandChecks;
+    const checks = NO_BLOCKERS as unknown as CommandChecks;
     const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, checks);
     const ask = async (askedNotAfterMs: number): Promise<string> => {
       const outcomes: pb.Outcome.$Properties[] = [];
@@ -178,33 +176,9 @@ describe('a GetOutcome command', () => {
       return outcomes[0]?.failure?.reason ?? 'taken';
     };
     const latest = 9_000_000_000_000 + 15 * 60_000;
-    expect(await ask(latest)).toBe('NO_LEADER');
-    blocker = undefined;
     expect(await ask(latest + 1)).toBe('INVALID_REQUEST');
     expect(await ask(latest)).toBe('taken');
     expect(proposals.size).toBe(1);
-  });
-});
-
-describe('a command that may already have run', () => {
-  it('is rejected until the state of group 0 is known, if its result may have been deleted', async () => {
-    const { replica, proposals, checks, outcomes, submit } = soldOut(9);
-    const unheard = new RailkvError('NO_LEADER', 'not yet');
-    const refused = async (change: { forgottenMs: number; isCurrentLeader: boolean; heard: boolean }) => {
-      replica.machine.state = { timeMs: 1_000, forgottenMs: change.forgottenMs };
-      replica.isCurrentLeader = change.isCurrentLeader;
-      checks.outcomeBlocker = () => (change.heard ? undefined : unheard);
-      const { size } = proposals;
-      submit(1, true);
-      await Promise.resolve();
-      expect(proposals.size + outcomes.length).toBe(size + 1);
-      return outcomes.splice(0).map(({ failure }) => failure?.reason);
-    };
-    const known = { forgottenMs: 999, isCurrentLeader: true, heard: false };
-    expect(await refused(known)).toEqual([]);
-    expect(await refused({ ...known, forgottenMs: 1_000 })).toEqual(['NO_LEADER']);
-    expect(await refused({ ...known, isCurrentLeader: false })).toEqual(['NO_LEADER']);
-    expect(await refused({ forgottenMs: 1_000, isCurrentLeader: false, heard: true })).toEqual([]);
   });
 });
 

@@ -9,14 +9,11 @@
 import { describe } from '../../../env/describe.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { inRange, isPlainSpace } from '../../../proto/keys.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
-import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
+import type { GroupId, Term } from '../../../raft/ids.js';
 import { runningRequest } from '../../../shard/intent.js';
-import { REPLICAS_MAX } from '../../../shard/placement-check.js';
 import { reservedChild } from '../../../shard/split-placement.js';
 import type { TicketReplica } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';
-import type { PeerVersions } from '../peers/peer-versions.js';
 import { unadoptedRequestOf } from '../replica/host-row.js';
 import { encodeMemberContext, type HostedReplica } from '../replica/hosted-replica.js';
 import { beginningAt } from '../replica/siblings.js';
@@ -24,13 +21,11 @@ import { encodeSplitEntry } from '../replica/split-order.js';
 import type { Step } from './change-step.js';
 import { type GroupChange, targetNode } from './group-change.js';
 import { type LeaderView, leaderView } from './leader-view.js';
-import { addsOrRemovesVoter, byMajority, planChange, type Votes, votesAfter } from './plan-change.js';
+import { byMajority, planChange, type Votes, votesAfter } from './plan-change.js';
 import type { SplitView } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {
   readonly registry: { tickets(group: GroupId): { readonly replica: TicketReplica } | undefined };
-  /** The steps ordered by the placement driver. */
-  readonly orders: { overrule(group: GroupId): void };
 }
 
 export interface ChangeProgress {
@@ -44,7 +39,7 @@ export interface ChangeProgress {
  * The origin of a change:
  * - `placement`: a step that the placement driver has ordered, for itself or for an administrator's request.
  * - `direct`: a request that is recorded in the group's own log (group-requests.ts).
- * - `person`: an administrator's change that is recorded nowhere. That is a split, or any change below `LEVEL_OF.intents`.
+ * - `person`: an administrator's split, which is recorded nowhere.
  *
  * The last two take precedence over the first.
  */
@@ -64,8 +59,6 @@ interface ActiveChange {
   origin: ChangeOptions;
   readonly change: GroupChange;
   readonly key: string;
-  /** Whether the resulting number of voters becomes the group's target. */
-  readonly setsWanted: boolean;
   readonly sinceMs: number;
   /**
    * The term in which the change was requested. The change ends with that term, even if this node leads again by its next tick.
@@ -94,42 +87,17 @@ export const changePending = (group: GroupId, other: string): RailkvError =>
 
 export class GroupChanges {
   readonly #open = new Map<GroupId, ActiveChange>();
-  /** The number of voters after an unrecorded change, which the placement driver is to adopt as the group's target. */
-  readonly #wanted = new Map<GroupId, number>();
 
-  constructor(
-    private readonly node: ChangingNode,
-    private readonly versions: PeerVersions,
-  ) {}
+  constructor(private readonly node: ChangingNode) {}
 
   get size(): number {
     return this.#open.size;
-  }
-
-  /** Whether a change that began below `LEVEL_OF.intents` is in progress, or its number of voters has yet to be reported. */
-  hasUnrecorded(group: GroupId): boolean {
-    const open = this.#open.get(group);
-    return this.#wanted.has(group) || (open?.origin.by === 'person' && open.change.kind !== 'splitGroup');
   }
 
   /** Describes the split that an administrator has begun, if there is one. */
   splitting(group: GroupId): string | undefined {
     const open = this.#open.get(group);
     return open?.origin.by === 'person' && open.change.kind === 'splitGroup' ? open.doing : undefined;
-  }
-
-  /**
-   * Returns the target of the leadership transfer in progress, which the placement driver may not know yet, or 0 if there is
-   * none.
-   */
-  requestedLeader(replica: HostedReplica): ReplicaId {
-    const open = this.#open.get(replica.group);
-    if (open?.change.kind !== 'transferLeader' || this.node.view.group(replica.group)?.intent) return 0;
-    const { node } = open.change;
-    for (const member of replica.members.values())
-      if (member.node === node && replica.meta.configuration.voters.includes(member.replica))
-        return member.replica;
-    return 0;
   }
 
   /** Returns the split key if the group is waiting for the placement driver to assign an id to its child. */
@@ -140,30 +108,13 @@ export class GroupChanges {
     return inRange(change.key, range.start, range.end) ? change.key : undefined;
   }
 
-  /** Whether the group can be split at `key` without first waiting for a cluster upgrade or for the migration of its plain keys. */
+  /** Whether the group can be split at `key` without first waiting for the migration of its plain keys. */
   canSplitAt(group: GroupId, key: Uint8Array): boolean {
-    return !isPlainSpace(key) || (this.node.view.level >= LEVEL_OF.keyRanges && !this.#isMigrating(group));
+    return !isPlainSpace(key) || !this.#isMigrating(group);
   }
 
   #isMigrating(group: GroupId): boolean {
     return this.node.registry.tickets(group)?.replica.machine.canSplitKeys === false;
-  }
-
-  /**
-   * Returns the number of voters that resulted from an administrator's change, so that it can be reported to the placement driver
-   * as the group's new target. Returns 0 if there is nothing to report.
-   * @param known the placement driver's current target. Once it equals the number, the number is forgotten.
-   */
-  wanted({ group }: HostedReplica, known: number): number {
-    const wanted = this.#wanted.get(group) ?? 0;
-    if (wanted === known || wanted > REPLICAS_MAX || this.node.view.group(group)?.intent)
-      this.#wanted.delete(group);
-    return wanted;
-  }
-
-  #ended(replica: HostedReplica, { setsWanted }: ActiveChange): void {
-    this.#open.delete(replica.group);
-    if (setsWanted) this.#wanted.set(replica.group, replica.meta.configuration.voters.length);
   }
 
   /**
@@ -184,7 +135,6 @@ export class GroupChanges {
       if (this.#open.get(group)?.key === key) this.#open.delete(group);
       throw new RailkvError(step.reason, step.message);
     }
-    if (by === 'person' && !dryRun && change.kind !== 'splitGroup') this.node.orders.overrule(group);
     if (by !== 'placement' && !dryRun) this.drop(group);
     if (!dryRun) this.#cancelIfStuck(replica, key);
     const open = this.#open.get(group);
@@ -199,7 +149,7 @@ export class GroupChanges {
     };
     if (dryRun) return progress;
     if (step.kind === 'done') {
-      if (open?.key === key) this.#ended(replica, open);
+      if (open?.key === key) this.#open.delete(group);
       return progress;
     }
     if (open === undefined) {
@@ -208,7 +158,6 @@ export class GroupChanges {
         origin,
         change,
         key,
-        setsWanted: by === 'person' && addsOrRemovesVoter(groupView, change),
         sinceMs,
         term: replica.term,
         doing: step.doing,
@@ -247,8 +196,6 @@ export class GroupChanges {
   /** Advances all changes in progress. Called at about every tick. */
   tick(): void {
     for (const group of [...this.#open.keys()]) this.advance(group);
-    for (const group of this.#wanted.keys())
-      if (this.node.host.get(group)?.isLeader !== true) this.#wanted.delete(group); // another node leads the group
   }
 
   advance(group: GroupId): void {
@@ -266,7 +213,6 @@ export class GroupChanges {
     if (step.kind === 'done' || step.kind === 'refused') {
       this.#open.delete(group);
       const { log } = this.node.env;
-      if (step.kind === 'done') this.#ended(replica, open);
       if (step.kind === 'done') log.info({ group, change: open.change }, 'group change completed');
       else log.warn({ group, change: open.change, why: step.message }, 'group change failed');
       return;
@@ -362,9 +308,6 @@ export class GroupChanges {
       isLeaderless: (start) => beginningAt(host.replicas(), start)?.leader === 0,
       splitting: others.length,
       lowersAckQuorum: wanted?.mayLower === false && wanted.ackQuorum < meta.configuration.ackQuorum,
-      tooOld: isPlainSpace(key)
-        ? this.versions.lacking(LEVEL_OF.keyRanges, view, 'a split of plain keys')
-        : this.versions.lacking(LEVEL_OF.splits, view, 'a split'),
       migrating: isPlainSpace(key) && this.#isMigrating(group),
     };
   }

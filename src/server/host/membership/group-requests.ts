@@ -14,7 +14,6 @@
 import { isReason, RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { RequestKind } from '../../../proto/placement-names.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import { leaderZoneOf } from '../../../rules/cluster/leader-zones.js';
 import { wantedOf } from '../../../shard/descriptor.js';
 import { promotionFault } from '../../../shard/faulty-members.js';
@@ -85,14 +84,6 @@ export class GroupRequests {
   ) {}
 
   /**
-   * Whether requests for the group are recorded. Below `LEVEL_OF.intents` they are not, and `GroupChanges` carries them out from
-   * memory. A change that began in that way also ends in that way.
-   */
-  records({ group }: HostedReplica): boolean {
-    return this.node.view.level >= LEVEL_OF.intents && !this.changes.hasUnrecorded(group);
-  }
-
-  /**
    * Records a request, joins an identical one, or reports its progress. The replica must be the current leader.
    * @throws RailkvError if the request is rejected, or was recorded and then not carried out
    */
@@ -145,7 +136,7 @@ export class GroupRequests {
     const settled = afterJoint(groupView);
     const step = this.#plan(settled, asked);
     if (step.kind === 'refused') throw new RailkvError(step.reason, step.message);
-    if (asked.kind === 'transferLeader') this.checkLeaderZone(replica, asked.node);
+    if (asked.kind === 'transferLeader') this.#checkLeaderZone(replica, asked.node);
     const status = last && this.#statusOf(replica, last);
     const { voters, ackQuorum } = settled.configuration;
     const before =
@@ -232,7 +223,7 @@ export class GroupRequests {
   /** Resumes the direct requests of the groups that this node leads, while group 0 has no leader. Called about once a second. */
   sweep(): void {
     const { host, view, liveness } = this.node;
-    if (view.level < LEVEL_OF.intents || liveness.reachesPlacement()) return;
+    if (liveness.reachesPlacement()) return;
     for (const replica of host.replicas()) {
       const request = replica.isCurrentLeader ? unadoptedRequestOf(replica.meta, view) : undefined;
       if (request !== undefined && isResumed(replica, request)) this.#carryOut(replica, request);
@@ -250,7 +241,7 @@ export class GroupRequests {
   }
 
   /** @throws RailkvError INVALID_REQUEST if the transfer leaves the preferred zone, because the placement driver would undo it. */
-  checkLeaderZone({ group, meta }: HostedReplica, target: string): void {
+  #checkLeaderZone({ group, meta }: HostedReplica, target: string): void {
     const { view, config } = this.node;
     const preference = leaderZoneOf(view.leaderZones, meta.range);
     if (preference === undefined || view.node(config.nodeId)?.state !== 'active') return;

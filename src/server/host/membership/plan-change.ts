@@ -16,7 +16,7 @@ import { isPlacement } from '../new-group.js';
 import { checkNodes, decide, unlessStale, whyNotStored } from './change-checks.js';
 import { type Refused, refuse, type Step, wait } from './change-step.js';
 import type { GroupChange } from './group-change.js';
-import { type LeaderView, memberOn } from './leader-view.js';
+import type { LeaderView } from './leader-view.js';
 import { planSplit } from './plan-split.js';
 import { add, catchUp, move, remove, transfer } from './plan-steps.js';
 
@@ -110,10 +110,4 @@ export function byMajority(view: LeaderView, change: GroupChange): GroupChange |
       `the placement driver always decides by a majority, here ${majority} of ${voters} voters: omit the ack quorum`,
     );
   return { ...change, ackQuorum: majority };
-}
-
-export function addsOrRemovesVoter(view: LeaderView, change: GroupChange): boolean {
-  if (change.kind === 'addReplica') return !change.learner;
-  if (change.kind !== 'removeReplica') return false;
-  return !view.configuration.learners.includes(memberOn(view, change.node)?.replica ?? 0);
 }

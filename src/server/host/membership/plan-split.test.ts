@@ -15,7 +15,6 @@ const viewOf = (over: Partial<SplitView> = {}): SplitView => ({
   groups: 3,
   holderOf: () => ({ group: 2, start: lineKey('jinghu') }),
   isLeaderless: () => false,
-  tooOld: undefined,
   migrating: false,
   splitting: 0,
   lowersAckQuorum: false,

@@ -24,8 +24,6 @@ export interface SplitView {
   readonly holderOf: (key: Uint8Array) => { readonly group: number; readonly start: Uint8Array } | undefined;
   /** True if this node has a replica of the group whose range begins at `start`, and that group has no leader yet. */
   readonly isLeaderless: (start: Uint8Array) => boolean;
-  /** The error message if nodes of an older version prevent the split. */
-  readonly tooOld: string | undefined;
   /**
    * True if the group's plain keys (those of the key-value API) are still being migrated from hash buckets, which cannot be divided
    * by key.
@@ -75,7 +73,6 @@ export function planSplit(
     );
   if (placed === undefined || placed.rangeVersion < rangeVersion)
     return wait('the placement driver has not recorded the previous split yet');
-  if (view.tooOld !== undefined) return { kind: 'refused', reason: 'VERSION_TOO_OLD', message: view.tooOld };
   if (view.groups >= groupsMax)
     return {
       kind: 'refused',

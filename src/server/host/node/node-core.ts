@@ -14,8 +14,9 @@ import { OrderCounts } from '../../traffic/order-counts.js';
 import type { ClusterMemory } from '../cluster-memory.js';
 import { CommandChecks } from '../commands/command-checks.js';
 import { HoldDeadlines } from '../commands/hold-deadlines.js';
-import { KeyMigration } from '../commands/key-migration.js';
 import { KeySweeps } from '../commands/key-sweeps.js';
+import { Floor } from '../floor/floor.js';
+import { GroupUpgrades } from '../floor/group-upgrades.js';
 import { GroupChanges } from '../membership/group-changes.js';
 import { GroupRequests } from '../membership/group-requests.js';
 import { Leadership } from '../membership/leadership.js';
@@ -91,7 +92,9 @@ export class NodeCore implements NodeComponents {
   readonly damaged: Map<GroupId, string>;
   readonly host: GroupHost;
 
+  readonly transport: Pick<PeerTransport, 'send'>;
   readonly versions: PeerVersions;
+  readonly floor: Floor;
   readonly liveness: PeerLiveness;
   readonly oldCopies: OldCopies;
   readonly neighbours: Neighbours;
@@ -102,7 +105,7 @@ export class NodeCore implements NodeComponents {
 
   readonly checks: CommandChecks;
   readonly deadlines: HoldDeadlines;
-  readonly keyMigration: KeyMigration;
+  readonly groupUpgrades: GroupUpgrades;
   readonly keySweeps: KeySweeps;
   readonly outbox: OutboxDispatcher;
 
@@ -138,6 +141,7 @@ export class NodeCore implements NodeComponents {
     this.config = config;
     this.env = env;
     this.store = store;
+    this.transport = transport;
     this.cache = new RowCache(config.limits.cacheBytesMax, env.clock, config.limits.cacheBytesMin);
     this.background = new BackgroundPace(env.clock, this.cache);
     this.cachePressure = new CachePressure(this.cache);
@@ -146,13 +150,14 @@ export class NodeCore implements NodeComponents {
     // The registry and the host notify the later parts of what happens to a replica.
     this.registry = new ReplicaRegistry(this);
     this.damaged = this.registry.damaged;
-    this.versions = new PeerVersions(config, env, transport);
+    this.versions = new PeerVersions(config, env);
+    this.floor = new Floor(this, this.versions);
     this.liveness = new PeerLiveness(config, env.clock, votingNodes(this));
     const { registry, versions, liveness } = this;
     this.oldCopies = new OldCopies(this, transport);
     this.tookPayments = memory.tookPayments;
     this.neighbours = new Neighbours(this, transport, memory, store, versions, this.oldCopies);
-    this.host = new GroupHost(this, store.log, versions);
+    this.host = new GroupHost(this, store.log, transport);
     this.disk = new DiskSpace({ config, env, host: this.host }, store);
     this.ownCondition = new OwnCondition(this, store, this.disk, this.neighbours);
     this.logReaders = new LogReaders(this);
@@ -165,25 +170,25 @@ export class NodeCore implements NodeComponents {
     this.compactions = new Compactions({ env, host, store, disk, checkpoints: this.checkpoints }, upkeep);
     this.exports = new SnapshotExports({ env, host }, this.checkpoints, this.background);
     this.installs = new SnapshotInstalls(this, store, transport);
-    this.digests = new Digests(this, versions);
+    this.digests = new Digests(this, transport);
     this.preloader = new Preloader(this, registry, this.cache, this.background);
 
     this.outbox = new OutboxDispatcher({ env, host, registry });
     this.checks = new CommandChecks(this, ownCondition, this.installs, this.outbox);
     this.deadlines = new HoldDeadlines(this);
-    this.keyMigration = new KeyMigration(this, registry, this.checks);
+    this.groupUpgrades = new GroupUpgrades(this, registry, this.floor, this.checks);
     this.keySweeps = new KeySweeps(this, registry, this.checks);
     this.isolation = new Isolation(this, this.checks);
 
     // The changes, the orders and the reports call each other.
-    this.changes = new GroupChanges(this, versions);
+    this.changes = new GroupChanges(this);
     this.orders = new StepOrders(this);
     this.receivedReports = new ReceivedReports(this);
-    this.reports = new NodeReports(this, versions, this.changes, this.orders, this.receivedReports);
+    this.reports = new NodeReports(this, transport, this.changes, this.orders, this.receivedReports);
     this.agent = new PlacementAgent(this, store, transport);
     this.driving = new PlacementDriving(this, readHold, store, versions, this.receivedReports, this.orders);
 
-    this.membership = new Membership(this, store, this.installs, versions, this.agent);
+    this.membership = new Membership(this, store, this.installs, transport, this.agent);
     this.splits = new Splits(this, store, this.checkpoints, registry, this.deadlines, this.reports);
     this.requests = new GroupRequests(this, this.changes, this.reports);
     this.leadership = new Leadership(this, this.driving);
@@ -200,6 +205,8 @@ export class NodeCore implements NodeComponents {
   /** @returns why this node cannot serve yet, or undefined. */
   notReady(): string | undefined {
     if (this.stopping) return 'the node is shutting down';
+    const belowFloor = this.floor.blocker();
+    if (belowFloor !== undefined) return belowFloor;
     if (this.view.revision === 0)
       return 'the node has not received the state of group 0 yet: is a majority of the nodes up?';
     return undefined;

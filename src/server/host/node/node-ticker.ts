@@ -74,7 +74,7 @@ export class NodeTicker {
     deadlines.tick(host.awake);
     this.#diskTimeout.recordDelay(host.log.stalledMs, nowMs);
     host.tick(this.#diskTimeout.factor);
-    this.core.keyMigration.tick();
+    this.core.groupUpgrades.tick();
     this.core.keySweeps.tick();
     this.core.cache.tick();
     this.core.checkpoints.limitDirtyRows();
@@ -90,7 +90,7 @@ export class NodeTicker {
   }
 
   #heartbeat(nowMs: number): void {
-    const { config, env, store, view, damaged, neighbours, versions, liveness, placement, condition } =
+    const { config, env, store, view, damaged, neighbours, transport, liveness, placement, condition } =
       this.core;
     this.#nextHeartbeatMs = nowMs + config.limits.peerHeartbeatMs;
     // Followers assume that a message that arrives after this heartbeat was also created after it: see freshness.ts.
@@ -110,7 +110,7 @@ export class NodeTicker {
       leadsPlacement,
     };
     for (const node of neighbours.peers)
-      versions.send(node, {
+      transport.send(node, {
         heartbeat: { ...heartbeat, ...liveness.echoTo(node), ...this.core.oldCopies.heartbeatTo(node) },
       });
   }
@@ -123,7 +123,7 @@ export class NodeTicker {
     membership.queryMembership(nowMs);
     leaveJointWithoutLostNodes(this.core.host.replicas(), this.core.view);
     this.core.requests.sweep();
-    this.core.keyMigration.sweep();
+    this.core.groupUpgrades.sweep();
     this.core.keySweeps.findGroups();
     this.core.logReaders.sweep(nowMs);
     if (disk.mayCompact) checkpoints.sweep();
@@ -131,7 +131,8 @@ export class NodeTicker {
     this.core.compactions.sweep(nowMs);
     if (disk.full || this.core.compactions.isRunning) checkpoints.abandonScrub();
     else if (!this.core.background.isBusy || this.#sweeps % BUSY_SLOWDOWN === 0) checkpoints.scrubStep();
-    if (condition.lowOnDisk || condition.can.leads !== 'well') leadership.shed();
+    if (condition.lowOnDisk || this.core.floor.yieldsLeadership || condition.can.leads !== 'well')
+      leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {
       const isUrgent = leadership.spread() && this.core.view.leaderZones.size > 0;
       this.#nextSpreadMs = nowMs + (isUrgent ? SPREAD_TO_ZONE_MS : SPREAD_MS);

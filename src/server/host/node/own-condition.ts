@@ -13,7 +13,7 @@ import type { NodeStore } from '../../../store/node-store.js';
 import type { NodeView } from '../node-view.js';
 import type { NodeCondition } from '../peers/node-condition.js';
 import type { DiskSpace } from './disk-space.js';
-import { STALL_MS, SyncProbe } from './sync-probe.js';
+import { SyncProbe } from './sync-probe.js';
 
 /** A disk is slow if a sync takes this long, and `SLOW_FACTOR` times as long as at some peer. A peer's time may be a tick too low. */
 const SLOW_SYNC_MS = 300;
@@ -50,7 +50,7 @@ export class OwnCondition {
   };
 
   constructor(
-    private readonly node: Pick<NodeView, 'config' | 'env' | 'liveness' | 'stopping'>,
+    private readonly node: Pick<NodeView, 'config' | 'env' | 'liveness' | 'stopping' | 'floor'>,
     private readonly store: Pick<NodeStore, 'log' | 'probe'>,
     private readonly disk: Pick<DiskSpace, 'low' | 'full' | 'exhausted'>,
     private readonly neighbours: { readonly peers: readonly string[] },
@@ -59,7 +59,8 @@ export class OwnCondition {
   }
 
   get current(): NodeCondition {
-    const { stopping } = this.node;
+    // Peers give no leadership to a node that is stopping.
+    const stopping = this.node.stopping || this.node.floor.yieldsLeadership;
     const stated = {
       ...this.#stated,
       shouldLead: this.#can.leads === 'well' && !this.disk.low && !stopping,
@@ -129,13 +130,11 @@ export class OwnCondition {
       .map((peer) => liveness.conditionOf(peer));
   }
 
-  /** An older peer states no time, so only a stall counts against it. */
   #hasFasterPeer(syncMs: number): boolean {
     const { tickMs } = this.node.config.limits;
-    return this.#reachablePeers().some(({ stated, can }) =>
-      stated === undefined
-        ? syncMs >= STALL_MS && can.leads === 'well'
-        : !hasFault(stated, 'disk-hung') && syncMs >= SLOW_FACTOR * (stated.syncMs + tickMs),
+    return this.#reachablePeers().some(
+      ({ stated }) =>
+        stated && !hasFault(stated, 'disk-hung') && syncMs >= SLOW_FACTOR * (stated.syncMs + tickMs),
     );
   }
 

@@ -25,7 +25,7 @@ import { Replica } from '../replica/replica.js';
 import type { NodeComponents } from './node-components.js';
 
 type RegistryNode = Pick<NodeComponents, 'config' | 'env' | 'store' | 'cache' | 'view' | 'placement'> &
-  Pick<NodeComponents, 'host' | 'liveness' | 'checks' | 'checkpoints' | 'installs'> &
+  Pick<NodeComponents, 'host' | 'liveness' | 'floor' | 'checks' | 'checkpoints' | 'installs'> &
   Pick<NodeComponents, 'membership' | 'changes' | 'leadershipLog' | 'agent' | 'reports'>;
 
 export class ReplicaRegistry {

@@ -32,8 +32,6 @@ const DISCONNECTED_MAX = 32;
 export class Consumer {
   credit = 0;
   leaving = false;
-  /** The highest cluster level (feature version) that the consumer's program supports, or 0 if the program is too old to report it. */
-  level = 0;
   readonly #inFlight = new Map<number, InFlightTask>();
   #lastNumber = 0;
 
@@ -131,13 +129,6 @@ export class Consumers {
       .map(([address]) => address);
   }
 
-  /** The addresses or names of the notification consumers whose program does not support the given cluster level. */
-  notifiersBelow(level: number): string[] {
-    return [...this.all]
-      .filter((consumer) => consumer.subscribesTo('messages') && consumer.level < level)
-      .map(({ address, name }) => address || name);
-  }
-
   hasCredit(kind: Kind): boolean {
     for (const consumer of this.all) if (consumer.canTake(kind)) return true;
     return false;
@@ -149,27 +140,13 @@ export class Consumers {
   }
 
   /**
-   * True if at least one subscribed consumer supports `level` (a feature version), but none of those consumers has credit for
-   * another task.
-   */
-  lacksCredit(kind: Kind, level: number): boolean {
-    const able = this.#subscribers(kind, level);
-    return able.length > 0 && !able.some((consumer) => consumer.canTake(kind));
-  }
-
-  #subscribers(kind: Kind, level: number): Consumer[] {
-    return [...this.all].filter((consumer) => consumer.subscribesTo(kind) && consumer.level >= level);
-  }
-
-  /**
    * Chooses the consumer for a task.
-   * @param level the cluster level that the consumer must support
    * @param order the unique name of the order, or of the payment that it shares
    * @param tried a consumer that did not acknowledge this task. It is chosen only if there is no other subscriber.
    * @returns undefined if no eligible consumer has credit
    */
-  choose(kind: Kind, level: number, order: string, tried?: Consumer): Consumer | undefined {
-    const able = this.#subscribers(kind, level);
+  choose(kind: Kind, order: string, tried?: Consumer): Consumer | undefined {
+    const able = [...this.all].filter((consumer) => consumer.subscribesTo(kind));
     const others = able.filter((consumer) => consumer !== tried);
     let best: Consumer | undefined;
     let bestRank = -1;

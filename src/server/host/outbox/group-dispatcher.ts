@@ -15,11 +15,9 @@
  * later retry pass.
  */
 import type { Clock } from '../../../env/env.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import { usesLinks } from '../../../rules/orders/order-links.js';
 import type { BucketId, RowKey } from '../../../store/state/bucket.js';
-import { levelToNotify } from '../../../store/tickets/orders/order-history.js';
 import {
   listOwed,
   type OwedOrder,
@@ -118,9 +116,7 @@ export class GroupDispatcher {
     for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
       if (!consumers.hasCredit(kind)) return 'no room';
       if (this.#dispatchReturned(answerable)) continue;
-      const fresh = this.#dispatchNew(answerable);
-      if (fresh === 'no room') return fresh;
-      if (fresh === 'nothing to do') {
+      if (this.#dispatchNew(answerable) === 'nothing to do') {
         this.#list();
         const rest = this.#retry(answerable);
         return rest === 'nothing to do' && this.#returned.length > 0 ? 'no room' : rest;
@@ -180,11 +176,10 @@ export class GroupDispatcher {
     return false;
   }
 
-  #dispatchNew(answerable: LogIndex): 'handled' | 'nothing to do' | 'no room' {
+  #dispatchNew(answerable: LogIndex): 'handled' | 'nothing to do' {
     for (;;) {
       const owed = this.#next(this.#cursor);
       if (owed === undefined || owed.index > answerable) return 'nothing to do';
-      if (this.#mustWait(owed)) return 'no room';
       this.#cursor = owed.number;
       const given = this.#inFlight.get(nameOf(owed));
       if (given === undefined) {
@@ -211,7 +206,7 @@ export class GroupDispatcher {
         this.#pass = undefined;
         return 'nothing to do';
       }
-      if (!this.consumers.hasRetryCredit(this.kind) || this.#mustWait(owed)) return 'no room';
+      if (!this.consumers.hasRetryCredit(this.kind)) return 'no room';
       pass.at = owed.number;
       if (owed.index <= answerable && !this.#inFlight.has(nameOf(owed))) this.#dispatch(owed);
     }
@@ -222,28 +217,12 @@ export class GroupDispatcher {
     return this.#machine && owedOrders(this.#machine, this.kind, after, 1)[0];
   }
 
-  #levelFor({ order }: OwedOrder): number {
-    // An older payment service would complete the review of a change or a choice without doing its work.
-    const isNewReview = this.kind === 'money' && order.reviewMs && order.links?.[0]?.kind !== 'leg';
-    if (isNewReview && this.#machine?.state.followsDisruptions) return LEVEL_OF.disruptions;
-    return Math.max(
-      usesLinks(order) ? LEVEL_OF.links : 0,
-      this.kind === 'messages' ? levelToNotify(order) : 0,
-    );
-  }
-
-  /** True if the task needs a consumer of a recent version, and such consumers are subscribed but have no credit. */
-  #mustWait(owed: OwedOrder): boolean {
-    const level = this.#levelFor(owed);
-    return level > 0 && this.consumers.lacksCredit(this.kind, level);
-  }
-
   /** @returns false if no eligible consumer has credit */
   #dispatch(owed: OwedOrder, tried?: Consumer): boolean {
     const name = nameOf(owed);
     // Linked orders share a payment, whose refunds must not reach the provider concurrently.
     const subject = (this.kind === 'money' && usesLinks(owed.order) && owed.order.money?.payment) || name;
-    const consumer = this.consumers.choose(this.kind, this.#levelFor(owed), subject, tried);
+    const consumer = this.consumers.choose(this.kind, subject, tried);
     if (consumer === undefined) return false;
     const { run, key, buyer, order, sinceMs } = owed;
     const again = tried !== undefined || sinceMs <= this.consumers.lastDisconnectMs;

@@ -2,7 +2,10 @@
  * The node's side of the transactional outbox. It accepts subscriptions from services, and runs dispatchers for the groups that
  * this node leads while there is at least one subscriber. Dispatching only reads state, so it does not wake a quiesced group.
  */
+
+import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import { FLOOR_LEVEL } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { Proposals } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';
@@ -141,9 +144,14 @@ class ConsumerStream {
     if (this.#ended) return;
     let consumer = this.#consumer;
     if (consumer === undefined) {
+      // A service of a release before 0.9 would complete some tasks without doing their work.
+      if (level < FLOOR_LEVEL)
+        throw new RailkvError(
+          'VERSION_TOO_OLD',
+          `the consumer states level ${level}, and this cluster needs at least ${FLOOR_LEVEL}: upgrade the service, or set FollowRequest.level`,
+        );
       const known = kinds.flatMap((kind) => KIND_OF_WIRE.get(kind) ?? []);
       consumer = new Consumer(name, address, new Set(known), (order) => this.#enqueue(order));
-      consumer.level = level;
       this.#consumer = consumer;
       consumer.grantCredit(room);
       this.outbox.joined(consumer);

@@ -8,7 +8,6 @@
 
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import type { GroupId, ReplicaId } from '../../../raft/ids.js';
 import {
   hasChanges,
@@ -171,10 +170,7 @@ export class NodeReports {
       ackQuorum: meta.configuration.ackQuorum,
       leader: id,
       term,
-      preferred: this.changes.requestedLeader(replica),
-      wanted: this.changes.wanted(replica, held?.wantedReplicas ?? 0),
-      migrate:
-        view.level >= LEVEL_OF.intents && held?.intent === undefined && !this.changes.hasUnrecorded(group),
+      migrate: held?.intent === undefined,
       direct: unadoptedRequestOf(meta, view),
       range: meta.range,
       born: lastSplitOf(meta),

@@ -6,16 +6,22 @@
 import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import { reconcile } from '../../../shard/after-recovery.js';
 import { type DriverTurn, PlacementDriver } from '../../../shard/driver/placement-driver.js';
 import type { LatestReports } from '../../../shard/driver/reports.js';
 import type { PlacementAnswer } from '../../../shard/placement-answer.js';
 import type { NodeStore } from '../../../store/node-store.js';
+import type { PeerTransport } from '../../peer-transport.js';
+import type { Floor } from '../floor/floor.js';
 import { recoveriesOf } from '../peers/lost-nodes.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
 import { LevelRaiser, type ReadHold } from './level-raiser.js';
-import { type PlacementNode, type PlacementReplica, proposePlacement } from './placement-proposals.js';
+import {
+  isAtFloor,
+  type PlacementNode,
+  type PlacementReplica,
+  proposePlacement,
+} from './placement-proposals.js';
 
 /**
  * The interval between scheduling decisions, which examine the whole cluster. Placement operators (multi-step plans such as a
@@ -33,7 +39,10 @@ export class PlacementDriving {
   #writing = false;
 
   constructor(
-    private readonly node: PlacementNode,
+    private readonly node: PlacementNode & {
+      readonly floor: Floor;
+      readonly transport: Pick<PeerTransport, 'send'>;
+    },
     readHold: ReadHold,
     private readonly store: Pick<NodeStore, 'recoveries'>,
     private readonly versions: PeerVersions,
@@ -75,18 +84,20 @@ export class PlacementDriving {
   /** Sends orders to the node that leads their groups. */
   #order(node: string, orders: readonly pb.StepOrder.$Properties[]): void {
     if (node === this.node.config.nodeId) this.orders.take(orders);
-    else this.versions.send(node, { orders: [...orders] });
+    else this.node.transport.send(node, { orders: [...orders] });
   }
 
   /**
    * Makes one round of scheduling decisions. If the cluster level (the feature version that all nodes support) can be raised, the
-   * round does only that. Nothing else is scheduled until the level supports placement operators.
+   * round does only that.
    */
   #turn({ machine, meta }: PlacementReplica, nowMs: number): DriverTurn {
-    const { liveness } = this.node;
-    const raise = this.#raiser.permit(this.versions.raise(machine.view, liveness));
-    if (raise !== undefined) return { commands: [raise], orders: new Map() };
-    if (machine.view.level < LEVEL_OF.operators) return { commands: [], orders: new Map() };
+    const { liveness, floor } = this.node;
+    const raise = isAtFloor(machine)
+      ? this.#raiser.permit(this.versions.raise(machine.view, liveness))
+      : floor.raise(machine.view);
+    if (raise !== undefined || !isAtFloor(machine))
+      return { commands: raise ? [raise] : [], orders: new Map() };
     const { commands, orders } = this.driver.turn(nowMs, this.node.liveness.clocks.clusterWallMs());
     const { command } = reconcile(
       meta.recoveryEpoch,

@@ -1,7 +1,7 @@
 /** Proposes commands to group 0. They are few and small, so they are not batched: each has its own entry and its own promise. */
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import { levelFromWire } from '../../../proto/versions.js';
+import { FLOOR_LEVEL, levelFromWire } from '../../../proto/versions.js';
 import { refusedAt } from '../../../shard/cluster-level.js';
 import type { PlacementAnswer } from '../../../shard/placement-answer.js';
 import { encodePlacementEntry } from '../../../shard/placement-entry.js';
@@ -17,9 +17,12 @@ export interface PlacementNode extends NodeView {
   readonly placement: PlacementReplica | undefined;
 }
 
+/** The node's view can be ahead of its replica of group 0, or behind it, so the leader asks the replica. */
+export const isAtFloor = ({ view }: PlacementMachine): boolean => view.level >= FLOOR_LEVEL;
+
 export function proposePlacement(
   replica: PlacementReplica,
-  { env, liveness }: Pick<NodeView, 'env' | 'liveness'>,
+  { env, liveness, floor }: Pick<NodeView, 'env' | 'liveness' | 'floor'>,
   caller: string,
   command: pb.PlacementCommand.$Properties,
   /** On the monotonic clock. */
@@ -30,7 +33,9 @@ export function proposePlacement(
   const { view, bootstrapped } = replica.machine;
   const level = bootstrapped ? view.level : levelFromWire(command.bootstrap?.level);
   const { recoveryEpoch } = replica.meta;
-  const tooOld = refusedAt(level, command, view.nodes(), recoveryEpoch);
+  if (bootstrapped && !isAtFloor(replica.machine) && !command.raiseLevel)
+    return Promise.reject(floor.refusal());
+  const tooOld = refusedAt(level, command);
   if (tooOld !== undefined) return Promise.reject(new RailkvError(tooOld.reason, tooOld.message));
   // Callers get the same reason as from a minority that has no leader.
   if (bootstrapped && !canCommit(liveness, replica))

@@ -16,7 +16,7 @@ export class PlacementTurns implements ProposalSource {
 
   constructor(
     private readonly replica: PlacementReplica,
-    private readonly node: Pick<NodeView, 'env' | 'config' | 'liveness'>,
+    private readonly node: Pick<NodeView, 'env' | 'config' | 'liveness' | 'floor'>,
     private readonly agent: PlacementAgent,
   ) {}
 

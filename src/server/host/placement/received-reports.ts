@@ -5,7 +5,8 @@
  */
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
-import { type RecordingNode, ReportEntries } from './report-entries.js';
+import type { PlacementNode } from './placement-proposals.js';
+import { ReportEntries } from './report-entries.js';
 import { RequestEntries } from './request-entries.js';
 
 export type ReportFrame = Pick<pb.PeerFrame.$Properties, 'nodeReport' | 'figures' | 'reports' | 'requests'>;
@@ -31,7 +32,7 @@ export class ReceivedReports {
   readonly #entries: ReportEntries;
   readonly #requests: RequestEntries;
 
-  constructor(private readonly core: RecordingNode) {
+  constructor(private readonly core: PlacementNode) {
     this.#entries = new ReportEntries(core);
     this.#requests = new RequestEntries(core);
   }

@@ -5,20 +5,14 @@
 
 import { describe } from '../../../env/describe.js';
 import type { pb } from '../../../proto/index.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { adopted } from '../../../shard/after-recovery.js';
 import { afterReport, REPORTS_PER_ENTRY_MAX } from '../../../shard/group-report.js';
 import { reportChangesIntent } from '../../../shard/intent-commands.js';
 import { ackQuorumToKeep } from '../../../shard/kept-ack-quorum.js';
 import { redrawing } from '../../../shard/redraw.js';
-import type { NodeStore } from '../../../store/node-store.js';
 import type { PlacementNode, PlacementReplica } from './placement-proposals.js';
 import { proposePlacement } from './placement-proposals.js';
-
-export interface RecordingNode extends PlacementNode {
-  readonly store: Pick<NodeStore, 'allowsRedrawing'>;
-}
 
 const ENTRY_MS = 10_000;
 
@@ -29,7 +23,7 @@ export class ReportEntries {
   readonly #unplaced = new Map<GroupId, pb.GroupReport.$Properties>();
   #proposing = false;
 
-  constructor(private readonly node: RecordingNode) {}
+  constructor(private readonly node: PlacementNode) {}
 
   /** Queues reports from any node. They are ignored unless this node leads group 0. */
   take(reports: readonly pb.GroupReport.$Properties[]): void {
@@ -75,16 +69,14 @@ export class ReportEntries {
   #takeUpdates({ machine, meta }: PlacementReplica): pb.GroupReport.$Properties[] {
     const { view, defaultAckQuorum } = machine;
     const reports: pb.GroupReport.$Properties[] = [];
-    for (const sent of [...this.#waiting.values()].slice(0, REPORTS_PER_ENTRY_MAX)) {
-      // After a recovery of group 0, a group's leader may know a higher cluster level than group 0 itself.
-      const report = view.level < LEVEL_OF.intents ? { ...sent, migrate: false, direct: null } : sent;
+    for (const report of [...this.#waiting.values()].slice(0, REPORTS_PER_ENTRY_MAX)) {
       this.#waiting.delete(report.group ?? 0);
       const held = view.group(report.group ?? 0);
       const changes =
         held === undefined
           ? meta.recoveryEpoch > 0 && adopted(report, view, 0, 0) !== undefined
           : afterReport(held, report, view, 0) !== undefined || reportChangesIntent(held, report);
-      const kept = view.level < LEVEL_OF.operators ? 0 : ackQuorumToKeep(held, report, defaultAckQuorum);
+      const kept = ackQuorumToKeep(held, report, defaultAckQuorum);
       const entered = kept > 0 ? { ...report, keptAckQuorum: kept } : report;
       if (changes) reports.push(entered);
       if (changes || !report.range) this.#unplaced.delete(report.group ?? 0);
@@ -95,7 +87,6 @@ export class ReportEntries {
   }
 
   #takeRedrawing({ machine }: PlacementReplica): pb.ReportGroups.$Properties | undefined {
-    if (!this.node.store.allowsRedrawing) return undefined;
     const reports = redrawing([...this.#unplaced.values()], machine.view).slice(0, REPORTS_PER_ENTRY_MAX);
     for (const { group } of reports) this.#unplaced.delete(group ?? 0);
     return reports.length > 0 ? { reports, redraw: true } : undefined;

@@ -47,15 +47,6 @@ it('a step that is done stays done, however often it is ordered', () => {
   expect(steps.answer(3)).toMatchObject({ done: true });
 });
 
-it('an unrecorded change of an administrator fails the order, even a completed one', () => {
-  const { members, orders: steps } = orders();
-  members.set(2, { node: 'n4' });
-  steps.take([order]);
-  steps.overrule(3);
-  steps.take([order]);
-  expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
-});
-
 it.each([
   ['an older operator', { operatorId: 1 }],
   ['the cancelled operator', { operatorId: 2 }],

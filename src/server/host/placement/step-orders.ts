@@ -35,7 +35,7 @@ interface Taken {
   readonly what: pb.OperatorStep.$Properties;
   /** Undefined if this node cannot run the step. */
   readonly change: GroupChange | undefined;
-  /** The configuration version that the driver knew when it last sent the order, or 0 if it runs an older version. */
+  /** The configuration version that the driver knew when it last sent the order. */
   expectedConfVersion: number;
   answer: StepAnswer;
 }
@@ -91,23 +91,6 @@ export class StepOrders {
 
   answer(group: GroupId): StepAnswer | undefined {
     return this.#taken.get(group)?.answer;
-  }
-
-  /**
-   * Fails the current order, even a completed one, because an administrator has begun a change that group 0 has no record of. The
-   * failure ends the order's operator, which could otherwise undo that change. This is needed only below `LEVEL_OF.intents`.
-   */
-  overrule(group: GroupId): void {
-    const taken = this.#taken.get(group);
-    if (taken === undefined || taken.answer.refused !== '') return;
-    taken.answer = {
-      ...taken.answer,
-      done: false,
-      doing: '',
-      refused: 'an administrator requested another change of the group',
-      refusedReason: 'CHANGE_PENDING',
-    };
-    this.node.reports.changed(group);
   }
 
   tick(): void {

@@ -17,6 +17,7 @@ function quiet() {
   const replica = {
     group: 2,
     asleep: false,
+    meta: { recoveryEpoch: 0 },
     isCurrentLeader: true,
     digestTurn,
     raft: { configuration: { voters: [1], votersOutgoing: [], ackQuorum: 1 } },
@@ -29,7 +30,7 @@ function quiet() {
   } as unknown as HostedReplica;
   const node = {
     env: { ...testEnv(), clock: { monotonicMs: () => nowMs, wallMs: () => nowMs } },
-    view: { level: 1 },
+    view: {},
     host: { get: () => replica, replicas: () => [replica] },
     liveness: {
       responds: () => true,

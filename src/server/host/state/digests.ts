@@ -48,7 +48,7 @@ export class Digests {
   differences = 0;
 
   constructor(
-    private readonly node: Pick<NodeView, 'env' | 'host' | 'liveness' | 'view'>,
+    private readonly node: Pick<NodeView, 'env' | 'host' | 'liveness' | 'view' | 'floor'>,
     private readonly peers: Pick<PeerTransport, 'send'>,
   ) {}
 
@@ -129,7 +129,7 @@ export class Digests {
     const wallMs = Math.floor(this.node.env.clock.wallMs());
     if (this.node.liveness.clocks.isOwnSuspect() || !canCommit(this.node.liveness, replica)) return false;
     const entry = replica.machine.expireEntry(wallMs, true);
-    return replica.propose(pausing(this.node.view, replica, entry), NO_WAITER) === 'ok';
+    return replica.propose(pausing(this.node, replica, entry), NO_WAITER) === 'ok';
   }
 
   #comparisonOf(replica: HostedReplica): Compared {

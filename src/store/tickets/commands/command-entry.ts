@@ -10,10 +10,10 @@ import { hasChoices } from '../../../rules/orders/passenger-choices.js';
 import { toLatin1 } from '../../latin1.js';
 import { runBucket } from '../buckets.js';
 import { rulesOf } from '../entry-rules.js';
+import { fitToFormat } from '../legacy/command-formats.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
 import { type CommandHash, commandHash } from '../requests/command-hash.js';
 import { commandProblem, type DecodedCommand } from './command.js';
-import { fitToFormat } from './command-levels.js';
 import { PurchaseColumns, readPurchases } from './purchase-columns.js';
 
 export interface Sender {
@@ -32,14 +32,9 @@ export class CommandEntry {
   /** The last caller that passed validation. It is cached because a caller's purchases usually arrive together. */
   #validCaller = '';
 
-  /**
-   * @param keepsOwnIds whether the group keeps the ids of callers for a day. It then needs `maybeDone` in every format, because a leader
-   *   that has just restarted writes the oldest one.
-   */
   constructor(
     private readonly format: number,
     private readonly rangeVersion: number,
-    private readonly keepsOwnIds = false,
   ) {
     this.#purchases = new PurchaseColumns(format);
   }
@@ -79,7 +74,7 @@ export class CommandEntry {
     if (seller !== '') command.seller = seller;
     if (soldBy !== '') command.soldBy = soldBy;
     if (sender.isConfined && rules.storesSellers) command.isConfined = true;
-    if (maybeDone && (rules.setsTimeBack || this.keepsOwnIds)) command.maybeDone = true;
+    if (maybeDone && rules.setsTimeBack) command.maybeDone = true;
     if (predatesLinks && rules.hasLinks) command.predatesLinks = true;
     if (purchases.count > 0) command.place = purchases.count;
     this.#commands.push(command);

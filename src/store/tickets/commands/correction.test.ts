@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../../../test/sim/seeded-random.js';
 import type { pb } from '../../../proto/index.js';
 import { trainKey } from '../../../proto/keys.js';
-import { DISRUPTIONS_ENTRY_FORMAT, LEVEL_OF } from '../../../proto/versions.js';
+import { DISRUPTIONS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import {
   follow,
   MINUTE,
@@ -17,7 +17,6 @@ import { cut } from '../testing/cut.js';
 import { here, hold, pay, stateOf, wait } from '../testing/linked-orders.js';
 import { opened } from '../testing/sale.js';
 import { Train } from '../testing/train.js';
-import { levelNeeded } from './command-levels.js';
 
 const correct = (options: PurchaseOptions = {}): pb.Command.$Properties =>
   hold('new', { corrects: 'old', ...options });
@@ -130,8 +129,7 @@ describe('a correction', () => {
     expect(withHold().replica.one(T0, correct(), 'bob').refusal?.reason).toBe('ORDER_NOT_FOUND');
   });
 
-  it('is rejected by a leader below its level, and is a plain hold in the entry of an older leader', () => {
-    expect(levelNeeded(correct(), LEVEL_OF.disruptions)?.level).toBe(LEVEL_OF.holdCorrections);
+  it('is a plain hold in the entry of an older leader', () => {
     const train = new Train({}, DISRUPTIONS_ENTRY_FORMAT);
     expect([train.send(hold('old'), correct()), train.order('old').state]).toEqual(['done', 'held']);
   });

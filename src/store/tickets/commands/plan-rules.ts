@@ -1,8 +1,6 @@
 /** Validates the plan of a run: its sizes, that its times never go backwards, and that no seat is listed twice. */
 
 import { pb } from '../../../proto/index.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
-import { SHORT_RUN } from '../../../rules/trains/run-limits.js';
 import { STOP_LABELS } from '../../../rules/trains/stop-labels.js';
 import {
   CLASSES_MAX,
@@ -21,50 +19,6 @@ const LETTERS = /^[A-Z]+$/;
 const distinct = (text: string): boolean => new Set(text).size === text.length;
 const within = (letters: string, all: string): boolean =>
   [...letters].every((letter) => all.includes(letter));
-
-/** Whether the plan uses fields that need STOP_RULES_ENTRY_FORMAT. */
-export function hasStopRules({ stops }: pb.Publish.$Properties): boolean {
-  return (stops ?? []).some((stop) => stop.boarding || stop.alighting || stop.timezone);
-}
-
-/** Whether the plan needs LONG_RUNS_ENTRY_FORMAT. */
-export const isLongRun = ({ stops }: pb.Publish.$Properties): boolean =>
-  (stops?.length ?? 0) > SHORT_RUN.stopsMax || (stops?.at(-1)?.departureS ?? 0) > SHORT_RUN.stopTimeSMax;
-
-/** Removes the fields that older versions do not know, so that old and new replicas store the same rows. */
-export function dropStopRules({ stops }: pb.Publish.$Properties): void {
-  for (const stop of stops ?? []) {
-    delete stop.boarding;
-    delete stop.alighting;
-    delete stop.timezone;
-  }
-}
-
-type WithStops = Pick<pb.Publish.$Properties, 'stops'>;
-
-/** Below their level, labels are dropped and not refused, because a run can be sold without them. */
-export const LABELLED_STOPS = {
-  level: LEVEL_OF.facts,
-  isIn: ({ stops }: WithStops): boolean =>
-    (stops ?? []).some((stop) => STOP_LABELS.some((label) => stop[label])),
-  drop({ stops }: WithStops): void {
-    for (const stop of stops ?? []) for (const label of STOP_LABELS) delete stop[label];
-  },
-};
-
-export const TRAIN_NAMES = {
-  level: LEVEL_OF.trainNames,
-  isIn: ({ stops }: WithStops): boolean => (stops ?? []).some((stop) => stop.trainName),
-  drop({ stops }: WithStops): void {
-    for (const stop of stops ?? []) delete stop.trainName;
-  },
-};
-
-export const RUN_SOURCE = {
-  level: LEVEL_OF.runSources,
-  isIn: ({ source }: pb.Publish.$Properties): boolean => !!source,
-  drop: (plan: pb.Publish.$Properties): void => void delete plan.source,
-};
 
 const isStopUse = (use: pb.StopUse | null | undefined): boolean =>
   (use ?? 0) >= pb.StopUse.STOP_USE_REGULAR && (use ?? 0) <= pb.StopUse.STOP_USE_DRIVER;

@@ -43,18 +43,16 @@ describe('the seats that are left', () => {
     expect(train.replica.run().effects?.describe()).toEqual(effects);
   });
 
-  it('are given out in the order of the rows by a pass that began below the level, with the result of its preview', () => {
+  it('are given out in the order of the rows by a pass that began below the level', () => {
     const [steady, rising] = [LIFE_CYCLE_ENTRY_FORMAT, CORRECTIONS_ENTRY_FORMAT].map((format) => {
       const train = crowdedTrain(LIFE_CYCLE_ENTRY_FORMAT);
       const command = amend(CHANGE);
-      const { effects } = train.preview(command.amend ?? {});
       train.send(command);
       train.tick();
       expect(train.run.adjusting).toBe(true);
       train.replica.format = format;
       train.send();
       while (train.run.adjusting) train.tick();
-      expect(train.replica.run().effects?.describe()).toEqual(effects);
       return [liveOf(train, 'sold'), liveOf(train, 'held')];
     });
     expect([steady, rising]).toEqual([

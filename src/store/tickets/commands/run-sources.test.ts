@@ -5,7 +5,6 @@ import { ROW_RUN, runBucket } from '../buckets.js';
 import { listRuns } from '../reads/line-reads.js';
 import { amend, publish, RUN, STOPS, T0 } from '../testing/commands.js';
 import { encodeEntry, Replica } from '../testing/replica.js';
-import { levelNeeded } from './command-levels.js';
 import { planProblem } from './plan-rules.js';
 
 function listedAfterRestart(replica: Replica): unknown[] {
@@ -31,7 +30,6 @@ it('accepts a source below its level, and stores the run without it', () => {
   const [named, plain] = [{ source: 'timetable' }, {}].map((fields) => {
     const replica = new Replica();
     const command = publish(fields, { requestId: 'p' });
-    expect(levelNeeded(command, level)).toBeUndefined();
     replica.apply(encodeEntry(T0, [{ command }], { format: formatsOf(level).entry }));
     expect(listedAfterRestart(replica)).toEqual(['']);
     return replica.store.rowsOf(runBucket(RUN.line, RUN.train, RUN.date)).get(ROW_RUN);

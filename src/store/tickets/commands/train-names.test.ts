@@ -6,7 +6,6 @@ import { ROW_RUN, runBucket } from '../buckets.js';
 import { searchQuestion } from '../reads/line-reads.js';
 import { amend, publish, purchase, RUN, STOPS, T0 } from '../testing/commands.js';
 import { encodeEntry, Replica } from '../testing/replica.js';
-import { levelNeeded } from './command-levels.js';
 import { planProblem } from './plan-rules.js';
 
 const NAMED = STOPS.map((stop) => ({ ...stop, trainName: 'D6' }));
@@ -49,7 +48,6 @@ it('accepts names below their level, and stores the run without them', () => {
       publish({ stops }, { requestId: 'p' }),
       amend({ stops: stops.toSpliced(1, 1) }, { requestId: 'a' }),
     ]) {
-      expect(levelNeeded(command, level)).toBeUndefined();
       replica.apply(encodeEntry(T0, [{ command }], { format: formatsOf(level).entry }));
     }
     expect(offeredAfterRestart(replica, 'VNP')).toEqual(['']);

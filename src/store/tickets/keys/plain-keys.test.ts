@@ -48,7 +48,7 @@ function written(): { replica: Replica; answers: readonly pb.Answer.$Properties[
   return { replica, answers: send(replica, LEDGER_ENTRY_FORMAT, DECREMENTS) };
 }
 
-const step = (replica: Replica) => replica.apply(replica.machine.migrationEntry(T0));
+const step = (replica: Replica) => replica.apply(replica.machine.migrationEntry(T0, 10));
 
 describe('the migration of plain keys', () => {
   it('moves a bounded number of rows in each step, and keeps every key and request id readable meanwhile', () => {

@@ -88,12 +88,6 @@ export class PlainKeys {
     return this.#nextBucket === PLAIN_BUCKETS;
   }
 
-  /** The hash buckets that may still have rows. */
-  unmigratedBuckets(): BucketId[] {
-    const first = this.#nextBucket ?? 0;
-    return Array.from({ length: PLAIN_BUCKETS - first }, (_, at) => plainBucketOf(first + at));
-  }
-
   // --- single keys ---
 
   /** The hash bucket that has to be loaded before the key is used; undefined if the key can only be in the tree. */

@@ -4,7 +4,6 @@
  */
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import { ORDER_CHANGES_MAX } from '../limits.js';
 import type { RunPlan } from '../run-plan.js';
 
@@ -42,22 +41,6 @@ export const CHANGES = {
   changed: kind(32, 'changed', true),
   connectionBroken: kind(70, 'connection broken', true),
 } as const satisfies Record<string, ChangeKind>;
-
-/** The cluster level that introduced each of the later kinds of change. */
-const LEVEL_OF_CHANGE: ReadonlyMap<string, number> = new Map([
-  ...[CHANGES.withdrawn, CHANGES.retimed, CHANGES.reseated, CHANGES.delayed].map(
-    ({ word }) => [word, LEVEL_OF.lifeCycle] as const,
-  ),
-  ...[CHANGES.suspended, CHANGES.resumed].map(({ word }) => [word, LEVEL_OF.corrections] as const),
-  [CHANGES.connectionBroken.word, LEVEL_OF.facts],
-]);
-
-/**
- * The lowest cluster level (see shard/cluster-level.ts) that a notification service must support to send the order's pending
- * notifications. It is 0 if a service of any version can send them.
- */
-export const levelToNotify = ({ changes, told }: pb.Order.$Properties): number =>
-  Math.max(0, ...(changes ?? []).slice(told ?? 0).map(({ kind }) => LEVEL_OF_CHANGE.get(kind ?? '') ?? 0));
 
 const BY_NUMBER = new Map<number, ChangeKind>(Object.values(CHANGES).map((each) => [each.number, each]));
 export const changeKind = (number: number): ChangeKind | undefined => BY_NUMBER.get(number);

@@ -5,7 +5,7 @@
  */
 import { RailkvError, type Reason } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import { LEVEL_OF, VERSIONS } from '../../../proto/versions.js';
+import { BOOKS_ENTRY_FORMAT, ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
@@ -31,30 +31,25 @@ export function missingPreview({ state }: TicketMachine, amend: pb.Amend.$Proper
 
 /**
  * @param nowMs the node's wall clock, because the time of a group stands still while the group has no commands
- * @param level the cluster level, because the group may not have applied an entry of that level yet
+ * @param format the format of the next entry, because the group may not have applied one of that format yet
  * @throws RailkvError with the reason for which Amend would be refused
  */
 export function previewAmend(
   { state }: TicketMachine,
   amend: pb.Amend.$Properties,
   nowMs: number,
-  level: number = VERSIONS.level,
+  format: number = ENTRY_FORMAT_MAX,
 ): pb.PreviewAmendResponse.$Properties {
   const run = state.runs.get(bucketOf(amend));
   const { plan } = run;
   if (plan === undefined) throw errorOf(refuse('RUN_NOT_FOUND'));
-  const dates = state.usesCorrections || level >= LEVEL_OF.corrections;
   const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs), {
-    usesCorrections: dates,
-    recordsFacts: state.recordsFacts || level >= LEVEL_OF.facts,
-    keepsBooks: state.keepsBooks || level >= LEVEL_OF.safeDefaults,
+    usesCorrections: true,
+    recordsFacts: true,
+    keepsBooks: state.keepsBooks || format >= BOOKS_ENTRY_FORMAT,
   });
   if (!isPlan(next)) throw errorOf(next);
-  const rules: AdjustmentRules = {
-    followsDisruptions: state.followsDisruptions || level >= LEVEL_OF.disruptions,
-    seatsTogether: state.seatsTogether || level >= LEVEL_OF.parties,
-    countsAisles: state.countsAisles || level >= LEVEL_OF.aisles,
-  };
+  const rules: AdjustmentRules = { followsDisruptions: true, seatsTogether: true, countsAisles: true };
   const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], rules);
   return { planVersion: plan.version, changesPlan: next !== plan, ...effects };
 }

@@ -1,11 +1,11 @@
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { KEY_RANGES_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { MemoryDisk } from '../../memory/memory-disk.js';
 import type { GroupState } from '../../state/group-state.js';
 import { KEY_TREE_BUCKET, rowKey } from '../../state/physical-key.js';
 import { append, entries, hard, metaOf, newDisk, newGroup, openNode } from '../../testing/world.js';
-import { plainBucket, plainRow } from '../buckets.js';
+import { plainBucket } from '../buckets.js';
 import { nodeRow } from '../keys/key-node.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../limits.js';
 import { T0 } from '../testing/commands.js';
@@ -54,11 +54,11 @@ class Keys {
     this.#cache.trim(0);
   }
 
-  scan(
+  async scan(
     request: pb.KvScanRequest.$Properties,
     withServiceKeys = true,
   ): Promise<pb.KvScanResponse.$Properties> {
-    return kvScan(this.#machine, (buckets) => this.state.view(buckets), request, withServiceKeys);
+    return kvScan(this.#machine, request, withServiceKeys);
   }
 
   async names(
@@ -70,28 +70,29 @@ class Keys {
   }
 }
 
-describe.each([
-  { where: 'in hash buckets', formatOf: () => LEDGER_ENTRY_FORMAT },
-  { where: 'in the key tree', formatOf: () => KEY_RANGES_ENTRY_FORMAT },
-  {
-    where: 'that are partly migrated',
-    formatOf: (n: number) => (n === 0 ? LEDGER_ENTRY_FORMAT : KEY_RANGES_ENTRY_FORMAT),
-  },
-])('a scan of plain keys $where', ({ formatOf }) => {
+describe('a scan of plain keys', () => {
+  let formatOf: (n: number) => number;
   let disk: MemoryDisk;
   let keys: Keys;
   beforeEach(async () => {
+    formatOf = () => KEY_RANGES_ENTRY_FORMAT;
     disk = await newDisk();
     const store = await openNode(disk);
     const range = { start: new Uint8Array(), end: new Uint8Array() };
-    keys = new Keys(await newGroup(store, metaOf(2, 'jinghu', { range })), formatOf);
+    keys = new Keys(await newGroup(store, metaOf(2, 'jinghu', { range })), (n) => formatOf(n));
     await append(store, 2, entries(2, 100, 1), hard(1, 1, 100));
   });
 
-  it('reads no hash bucket in a new group', async () => {
-    const view = vi.spyOn(keys.state, 'view');
+  it('is empty in a new group', async () => {
     expect(await keys.names()).toEqual([false]);
-    expect(view).not.toHaveBeenCalled();
+  });
+
+  it('is refused for a moment while keys are in hash buckets, instead of leaving them out', async () => {
+    formatOf = (n) => (n === 0 ? LEDGER_ENTRY_FORMAT : KEY_RANGES_ENTRY_FORMAT);
+    for (const key of ['in a bucket', 'after the migration has begun']) {
+      await keys.put(key);
+      await expect(keys.scan({})).rejects.toMatchObject({ reason: 'SERVER_BUSY' });
+    }
   });
 
   it('has them in the order of their UTF-8, from, to and up to a limit', async () => {
@@ -175,12 +176,7 @@ describe.each([
     await keys.put('a', 'b');
     await keys.checkpoint();
     keys.forget();
-    const isInTree = formatOf(0) === KEY_RANGES_ENTRY_FORMAT;
-    const row = isInTree
-      ? rowKey(KEY_TREE_BUCKET, nodeRow('\0\0', 0))
-      : rowKey(plainBucket('b'), plainRow('b'));
-    disk.flipBit('state', row, 9);
+    disk.flipBit('state', rowKey(KEY_TREE_BUCKET, nodeRow('\0\0', 0)), 9);
     await expect(keys.scan({})).rejects.toMatchObject({ code: 'DAMAGED' });
-    if (!isInTree) expect(await keys.names({ to: 'b' })).toEqual(['a', false]);
   });
 });

@@ -3,17 +3,20 @@ import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS } from '../../../proto/keys.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
-import type { RowsView } from '../../state/rows-view.js';
 import { plainKeyOfRow, plainRouteKey, plainRow } from '../buckets.js';
 import { treeKeyOf } from '../keys/key-store.js';
-import type { PlainKeys } from '../keys/plain-keys.js';
-import { type FoundKey, type KeyPage, type Stretch, scanHashBuckets } from '../legacy/hash-bucket-scan.js';
 import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../limits.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import { limitOf } from './reads.js';
 
 /** An upper bound for scans. It sorts after the rows of all plain keys, which start with 'k'. */
 const ROWS_END: RowKey = 'l';
+
+/** Rows of plain keys, from `from` (inclusive) to `to` (exclusive). */
+interface Stretch {
+  readonly from: RowKey;
+  readonly to: RowKey;
+}
 
 const SERVICE_ROWS: Stretch = { from: plainRow(SERVICE_KEYS.from), to: plainRow(SERVICE_KEYS.to) };
 
@@ -30,29 +33,33 @@ export function missingKvScan(
 }
 
 /**
- * Returns one page of this group's keys, as of the moment of the call.
- * @param view opens a snapshot of the given hash buckets. The scan closes it.
+ * Returns one page of this group's keys.
  * @param withServiceKeys whether to include the reserved keys under `railkv/`
- * @throws RailkvError INVALID_REQUEST
+ * @throws RailkvError INVALID_REQUEST, or SERVER_BUSY while the keys are being migrated from hash buckets, which have no order
  */
-export async function kvScan(
+export function kvScan(
   machine: TicketMachine,
-  view: (buckets: readonly BucketId[]) => RowsView,
   request: pb.KvScanRequest.$Properties,
   withServiceKeys: boolean,
-): Promise<pb.KvScanResponse.$Properties> {
+): pb.KvScanResponse.$Properties {
+  if (!machine.canSplitKeys)
+    throw new RailkvError(
+      'SERVER_BUSY',
+      'the plain keys are being migrated after an upgrade: try again shortly',
+      { retryAfterMs: 500 },
+    );
   const { keys } = machine.state;
   const limit = limitOf(request.limit, SCAN_LIMIT_DEFAULT);
   const asked = { from: plainRow(request.from ?? ''), to: request.to ? plainRow(request.to) : ROWS_END };
-  const stretches = withServiceKeys ? [asked] : aroundServiceKeys(asked);
-  const pages = [scanTree(keys, stretches, limit)];
-  if (!machine.canSplitKeys) {
-    keys.flushBuckets();
-    const buckets = keys.unmigratedBuckets();
-    pages.push(await scanHashBuckets(view(buckets), buckets, stretches, limit));
-  }
-  const { found, more } = merge(pages, limit);
-  return { pairs: found.map(({ row, ...stored }) => ({ key: plainKeyOfRow(row), ...stored })), more };
+  const pairs: NonNullable<pb.KvScanResponse.$Properties['pairs']> = [];
+  let bytes = 0;
+  for (const { from, to } of withServiceKeys ? [asked] : aroundServiceKeys(asked))
+    for (const entry of keys.tree?.plainKeys(treeKeyOf(from), treeKeyOf(to)) ?? []) {
+      if (pairs.length === limit || bytes >= SCAN_VALUE_BYTES) return { pairs, more: true };
+      pairs.push({ key: plainKeyOfRow(`k${entry.key}`), ...keys.describe(entry) });
+      bytes += entry.value.length;
+    }
+  return { pairs, more: false };
 }
 
 /** Returns the parts of a key range before and after the reserved keys under `railkv/`. */
@@ -61,27 +68,4 @@ function aroundServiceKeys({ from, to }: Stretch): readonly Stretch[] {
     { from, to: to < SERVICE_ROWS.from ? to : SERVICE_ROWS.from },
     { from: from > SERVICE_ROWS.to ? from : SERVICE_ROWS.to, to },
   ].filter((stretch) => stretch.from < stretch.to);
-}
-
-function scanTree(keys: PlainKeys, stretches: readonly Stretch[], limit: number): KeyPage {
-  const found: FoundKey[] = [];
-  let bytes = 0;
-  for (const { from, to } of stretches)
-    for (const entry of keys.tree?.plainKeys(treeKeyOf(from), treeKeyOf(to)) ?? []) {
-      if (found.length === limit || bytes >= SCAN_VALUE_BYTES) return { found, more: true };
-      found.push({ row: `k${entry.key}`, ...keys.describe(entry) });
-      bytes += entry.value.length;
-    }
-  return { found, more: false };
-}
-
-/**
- * Merges the scan results of the key tree and the hash buckets, which both hold keys during the migration. If either result is truncated,
- * keys beyond its end are left for the next scan, so that no key is skipped.
- */
-function merge(pages: readonly KeyPage[], limit: number): KeyPage {
-  const ends = pages.flatMap(({ found, more }) => (more ? [found.at(-1)?.row ?? ''] : []));
-  const all = pages.flatMap(({ found }) => found).sort((a, b) => (a.row < b.row ? -1 : 1));
-  const found = all.filter(({ row }) => ends.every((end) => row <= end)).slice(0, limit);
-  return { found, more: ends.length > 0 || found.length < all.length };
 }

@@ -1,12 +1,11 @@
 /** Tests how long a request id protects its command: a day if the caller chose it, and until its own expiry if the SDK generated it. */
 import { describe, expect, it } from 'vitest';
 import { encodeExpiry } from '../../../proto/generated-ids.js';
-import { pb } from '../../../proto/index.js';
+import type { pb } from '../../../proto/index.js';
 import { plainKey, runKey } from '../../../proto/keys.js';
-import { BOOKS_ENTRY_FORMAT, ENTRY_FORMAT } from '../../../proto/versions.js';
+import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { REQUEST_TREE_BUCKET } from '../../state/physical-key.js';
-import { CommandEntry } from '../commands/command-entry.js';
 import { follow, MINUTE, publish, purchase, RUN, setSale, setSaleTimes, T0 } from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
 import { text } from '../testing/key-group.js';
@@ -127,20 +126,6 @@ describe('an id that the caller chose', () => {
     expect(duplicate?.refusal?.reason).toBe('NOT_YET_ON_SALE');
     expect(send(replica, START + 2_000, 'again', buy('again')).order?.state).toBe('sold');
     expect(send(replica, START + 2_000, 'settled', buy('settled')).refusal?.reason).toBe('NOT_YET_ON_SALE');
-  });
-
-  it('is kept although a leader that has just restarted writes the oldest format', () => {
-    const replica = published();
-    send(replica, START, 'fill', fill('k'));
-    const entry = new CommandEntry(ENTRY_FORMAT, 1, replica.machine.state.keepsBooks);
-    const command = pb.Command.encode({
-      ...take('k'),
-      requestId: 'take',
-      notAfterMs: START + MINUTE,
-    }).finish();
-    entry.add({ caller: 'ann', seller: '' }, command, true, undefined);
-    replica.apply(entry.encode({ timeMs: START, latestMs: 0, nameDigest: false }));
-    expect(send(replica, START + DAY_MS, 'take', take('k')).repeated).toBe(true);
   });
 
   it('follows its run or key through splits', () => {

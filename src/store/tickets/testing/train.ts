@@ -1,7 +1,7 @@
 /** One published run on one replica, with shorthands for the tests of amendments and ticket checks. */
 import { expect } from 'vitest';
 import { pb } from '../../../proto/index.js';
-import { CORRECTIONS_ENTRY_FORMAT, ENTRY_FORMAT_MAX, LEVEL_OF } from '../../../proto/versions.js';
+import { AISLES_ENTRY_FORMAT, ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import { missingPreview, previewAmend } from '../reads/amendment-preview.js';
 import { searchQuestion } from '../reads/line-reads.js';
 import { getOrder, runQuestion } from '../reads/reads.js';
@@ -57,13 +57,14 @@ export class Train {
     const { effects } = this.preview(command.amend ?? {});
     expect(this.send(command)).toBe('done');
     while (this.run.adjusting) this.tick();
-    expect(this.replica.run().effects?.describe()).toEqual(effects);
+    // A preview follows the rules of the formats that are still written.
+    if (this.replica.format >= AISLES_ENTRY_FORMAT)
+      expect(this.replica.run().effects?.describe()).toEqual(effects);
   }
 
   preview(command: pb.Amend.$Properties): pb.PreviewAmendResponse.$Properties {
     this.replica.load(() => missingPreview(this.replica.machine, command));
-    const level = this.replica.format < CORRECTIONS_ENTRY_FORMAT ? LEVEL_OF.lifeCycle : LEVEL_OF.corrections;
-    return previewAmend(this.replica.machine, command, this.nowMs, level);
+    return previewAmend(this.replica.machine, command, this.nowMs, this.replica.format);
   }
 
   get run(): pb.GetRunResponse {
