@@ -81,6 +81,7 @@ describe('railkv doctor before an upgrade', () => {
       { apis: selling('recorded') },
       { apis: selling('recorded'), cluster: { sales: 'notify' } },
     ],
+    ['floor', { node: { clusterLevel: 30 } }, {}],
     ['notify-mode', { cluster: { sales: 'notify' } }, {}],
     ['doubtful-fares', { apis: selling('recorded') }, { apis: selling() }],
     ['report-archive', deployed('archive'), deployed('snapshot')],

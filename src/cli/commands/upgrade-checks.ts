@@ -5,6 +5,7 @@ import type { RailkvClient } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import { PRIVATE_UMASK } from '../../env/private-files.js';
 import { backupOf } from '../../health/backup.js';
+import { clusterLevel } from '../../health/cluster-view.js';
 import type { Examination } from '../../health/doctor/examination.js';
 import { deployedOf } from '../../health/jobs.js';
 import { needsServices } from '../../health/sales.js';
@@ -13,7 +14,7 @@ import { authoritiesIn } from '../../ops/deploy/pki/find-authority.js';
 import { type ClusterFile, readClusterFile } from '../../ops/local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { reachableHostOf } from '../../ops/local-cluster/platform.js';
-import { VERSIONS } from '../../proto/versions.js';
+import { FLOOR_LEVEL, VERSIONS } from '../../proto/versions.js';
 import { lacksSecret, PASSENGER_KEY } from '../../rules/orders/passenger-key-record.js';
 import { plural } from '../../text/format.js';
 import { inputsOfInstallation, undecodableFiles } from './undecodable-files.js';
@@ -184,6 +185,10 @@ const CHECKS: Record<BreakId, Check> = {
       : undefined;
   },
   'retry-option': takesPayments,
+  floor: ({ view }) => {
+    const level = clusterLevel(view.nodes) ?? FLOOR_LEVEL;
+    return level < FLOOR_LEVEL ? `it is at level ${level}` : undefined;
+  },
   aliases: () => 'a program or a script of your own may use an old name',
   'notify-mode': ({ view }) => (view.cluster.sales === 'notify' ? 'its sales mode is notify' : undefined),
   'running-train': ({ lines }) =>

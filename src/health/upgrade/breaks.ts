@@ -344,6 +344,12 @@ export const BREAKS = {
       'railkv/client type SalesMode lost the value told',
     ],
   },
+  floor: {
+    title:
+      'A cluster of a release before 0.9 upgrades with one stop, and a node refuses an outbox consumer that states a level below 31.',
+    gain: 'An old service could mark a task as done without doing it.',
+    step: 'From 0.1 to 0.8, follow "Upgrading from a release before 0.9" in the manual. Release a level that is held below 31 first. In a hand-written consumer of `Owed/Follow`, set `FollowRequest.level` to 31 or more.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;
