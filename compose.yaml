@@ -32,7 +32,7 @@ services:
     build:
       context: .
       dockerfile: deploy/Containerfile
-      args: { NODE_IMAGE: '${NODE_IMAGE:-docker.io/library/node:24-slim}' }
+      args: { NODE_IMAGE: '${NODE_IMAGE:-docker.io/library/node:26-slim}' }
     depends_on: []
     command: [admin]
     environment:

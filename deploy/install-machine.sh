@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs this folder, which `railkv deploy` wrote for one machine. Run it as root on that machine, which needs Node.js.
+# Installs this folder, which `railkv deploy` wrote for one machine. Run it as root on that machine, which needs Node.js 26.
 # It unpacks railkv and runs `railkv install`, whose options it accepts (--help lists them). Running it again is safe.
 set -eu
 umask 022
@@ -18,12 +18,20 @@ done
 fail() { echo "error: $1" >&2; exit 2; }
 
 [ -n "$root" ] || [ "$(id -u)" -eq 0 ] || fail "only root can install railkv: use sudo, or install under another directory with --root"
-command -v node > /dev/null || fail "node is not on the PATH: install Node.js 24"
+command -v node > /dev/null || fail "node is not on the PATH: install Node.js 26"
+require_version() {
+  version=$("$1" --version)
+  major=${version%%.*}
+  [ "${major#v}" -ge 26 ] || fail "railkv needs Node.js 26 or later, but $1 is $version, and nothing was installed: install Node.js 26"
+}
+require_version "$(command -v node)"
 # The units have systemd's PATH, and cannot read home directories.
 if [ -z "$root" ] && [ -d /run/systemd/system ]; then
-  case $(readlink -f "$(PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin; command -v node)") in
+  of_units=$(PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin; command -v node || true)
+  case $(readlink -f "$of_units") in
     '' | /root/* | /home/*) fail "the units cannot run $(command -v node), and nothing was installed: install Node.js in /usr/bin or /usr/local/bin, and not as a link into a home directory" ;;
   esac
+  require_version "$of_units"
 fi
 if [ -z "$program" ]; then
   [ -x "$root/usr/local/bin/railkv" ] || fail "this folder has no program, and $root/usr/local/bin/railkv is missing: install railkv there, or run railkv deploy without --no-program"

@@ -12,7 +12,6 @@ import { exemptLoopbackFromProxy } from '../src/cli/loopback-proxy.js';
 import { requireLocalOnMacos } from '../src/ops/local-cluster/platform.js';
 import { freePorts, mainOf } from './cluster/node-processes.js';
 import { projectRoot } from './cluster/project-root.js';
-import { lacksProgram } from './prerequisites.js';
 
 const run = promisify(execFile);
 
@@ -39,6 +38,14 @@ async function runOn(platform: NodeJS.Platform, cwd: string, args: readonly stri
   const env = { ...process.env, UV_THREADPOOL_SIZE: '16' };
   return await run(process.execPath, ['--require', preload, ...args], { cwd, env });
 }
+
+it('the command refuses an older Node.js', async () => {
+  const older = "data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '24.9.0' })";
+  await expect(run(process.execPath, ['--import', older, mainOf(), 'version'])).rejects.toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('railkv needs Node.js 26 or later'),
+  });
+});
 
 describe('on macOS', () => {
   const refusal = { code: 2, stderr: expect.stringContaining('a node on macOS serves only its own machine') };
@@ -92,23 +99,21 @@ describe('on Windows', () => {
 });
 
 describe('with NODE_USE_ENV_PROXY', () => {
-  const node = process.env['HOSTS_NODE'] ?? process.execPath;
-
-  it.skipIf(lacksProgram(`'${node}' --use-env-proxy -e 0`))(
-    'the command reaches loopback directly',
-    async () => {
-      const { cwd, port } = await clusterFolder();
-      const server = createServer((_, response) => response.end('reached_directly 1\n')).listen(
-        port,
-        '127.0.0.1',
-      );
-      onTestFinished(() => void server.close());
-      await once(server, 'listening');
-      const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: `http://127.0.0.1:${(await freePorts(1))[0]}` };
-      await run(node, [mainOf(), 'doctor', '--bundle', 'bundle.json', '--timeout', '200ms'], { cwd, env });
-      expect(readFileSync(join(cwd, 'bundle.json'), 'utf8')).toContain('reached_directly');
-    },
-  );
+  it('the command reaches loopback directly', async () => {
+    const { cwd, port } = await clusterFolder();
+    const server = createServer((_, response) => response.end('reached_directly 1\n')).listen(
+      port,
+      '127.0.0.1',
+    );
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: `http://127.0.0.1:${(await freePorts(1))[0]}` };
+    await run(process.execPath, [mainOf(), 'doctor', '--bundle', 'bundle.json', '--timeout', '200ms'], {
+      cwd,
+      env,
+    });
+    expect(readFileSync(join(cwd, 'bundle.json'), 'utf8')).toContain('reached_directly');
+  });
 
   it.each([
     ['.example', '.example,localhost,127.0.0.1,[::1]'],

@@ -5,6 +5,13 @@
  */
 import { fileURLToPath } from 'node:url';
 
+// npm only warns of a wrong version, and the rest of the program would fail with a message that does not name the cause.
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(
+    `error: railkv needs Node.js 26 or later, but ${process.execPath} is ${process.version}: install Node.js 26`,
+  );
+  process.exit(2);
+}
 if (process.pid === 1) {
   process.on('SIGINT', () => process.exit(130));
   process.on('SIGTERM', () => process.exit(143));

@@ -72,7 +72,7 @@ const program = developmentCommand('npm run campaign --')
   .option('--from <date>', 'the first service date in that feed')
   .option(
     '--base-image <image>',
-    'the base of the container image, which Podman must have (default: node:24-slim)',
+    'the base of the container image, which Podman must have (default: node:26-slim)',
   )
   .option('--context <name>', 'the kubectl context in which the kubernetes jobs create their namespaces')
   .option(

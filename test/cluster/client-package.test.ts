@@ -10,7 +10,7 @@ import { install, pack } from './npm.js';
 import { projectRoot } from './project-root.js';
 
 /** TypeScript 5 is the last version in which node10 is not deprecated. */
-const TOOLS = ['jest@30.2.0', 'typescript@5.9.3', '@types/node@20'];
+const TOOLS = ['jest@30.2.0', 'typescript@5.9.3', '@types/node@26'];
 const NAMES = ['railkv-client', 'railkv/client'];
 
 let folder: string;

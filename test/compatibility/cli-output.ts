@@ -79,7 +79,7 @@ export function outputSurface(
   const program = ts.createProgram([errorsFile, ...[...places.values()].map(([path]) => path)], {
     strict: true,
     module: ts.ModuleKind.NodeNext,
-    lib: ['lib.es2023.d.ts'],
+    lib: ['lib.esnext.d.ts'],
     types: ['node'],
   });
   const fields = new JsonFields(program.getTypeChecker());

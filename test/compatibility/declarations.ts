@@ -119,7 +119,7 @@ export function sdkSurface(modules: Readonly<Record<string, string>>, types: str
   const program = ts.createProgram(Object.values(modules), {
     strict: true,
     module: ts.ModuleKind.NodeNext,
-    lib: ['lib.es2023.d.ts'],
+    lib: ['lib.esnext.d.ts'],
     types,
   });
   const reader = new TypeReader(program.getTypeChecker());

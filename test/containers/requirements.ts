@@ -1,7 +1,7 @@
 /** Finds out whether this machine can run the containers. */
 import { spawnSync } from 'node:child_process';
 
-export const BASE_IMAGE = 'docker.io/library/node:24-slim';
+export const BASE_IMAGE = 'docker.io/library/node:26-slim';
 
 const succeeds = (program: string, ...args: string[]): boolean => spawnSync(program, args).status === 0;
 

@@ -12,8 +12,8 @@ const CAMPAIGN = { tags: ['campaign'] };
 const STEADY = '--minutes 0.05 --rate 40';
 
 /** The output names the folder in which a failed scene has kept its files. */
-async function play(line: string, exitCode = 0, script = 'rig', node = process.execPath): Promise<string> {
-  const playing = watch(node, [join('dist/test', script, 'main.js'), ...line.split(' ')], {
+async function play(line: string, exitCode = 0, script = 'rig'): Promise<string> {
+  const playing = watch(process.execPath, [join('dist/test', script, 'main.js'), ...line.split(' ')], {
     cwd: projectRoot,
   });
   onTestFinished(() => {
@@ -57,16 +57,11 @@ it('refunds the sales that a recovery loses, and sells again', async () => {
   expect(await play('recovery')).toMatch(/the bank keeps \d+ and has refunded [1-9]/);
 });
 
-// CI names the recommended version of Node.js for the hosts. Only outcomes are judged, because other tests share the machine.
+// Only outcomes are judged, because other tests share the machine.
 it.skipIf(lacks(() => missingRequirement() === undefined))(
   'a deployment on separate hosts sells while the services are cut from a leader',
   async () => {
-    const out = await play(
-      '--no-program --no-targets services-cut-from-leader',
-      0,
-      'hosts',
-      process.env['HOSTS_NODE'],
-    );
+    const out = await play('--no-program --no-targets services-cut-from-leader', 0, 'hosts');
     expect(out).toContain('2 of 2 cases hold');
   },
 );

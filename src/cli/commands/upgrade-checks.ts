@@ -47,6 +47,8 @@ const causeOf = (fault: string, { view }: UpgradeFacts): string | undefined =>
   view.services.flatMap(({ status }) => status?.faults ?? []).find(({ kind }) => kind === fault)?.cause;
 
 const CHECKS: Record<BreakId, Check> = {
+  // The status of a node does not include that version.
+  'node-26': () => 'its machines may have an older Node.js',
   'lines-with-fares': (facts) => {
     const { length } = linesWithFares(facts);
     return length > 0 ? `it has fares for ${plural(length, 'line')}` : undefined;

@@ -27,6 +27,11 @@ const removedTypes = (names: string): string[] =>
   removed(names.split(' ').map((name) => `railkv/client type ${name}`));
 
 export const BREAKS = {
+  'node-26': {
+    title: 'railkv and its SDK need Node.js 26.',
+    gain: 'Node.js 20 gets no security fixes, and the current releases of several libraries no longer run on it.',
+    step: 'Before the upgrade, install Node.js 26 on every machine that runs railkv or a program with its SDK. Release 0.9 runs on it too, so you can still take the upgrade back.',
+  },
   'lines-with-fares': {
     title: 'A line with fares sells nothing without a price, in every sales mode.',
     gain: 'A buyer could get a free ticket at a node, and `tickets.buy` ignored the fare.',

@@ -9,18 +9,15 @@
 const MIB = 2 ** 20;
 /** The young generation consists of two semi-spaces, and of a space for large objects that has the same limit. */
 export const YOUNG_SPACES = 3;
-/** A semi-space gets at most this fraction of a node's memory. */
+/** A semi-space gets at most this fraction of a node's memory. V8 itself would choose 1/128, and at most 32 MiB. */
 const MEMORY_DIVISOR = 64;
+const SEMI_SPACE_BYTES_MAX = 64 * MIB;
 
 /** The parts of a process that decide the size. */
 export interface Runtime {
   readonly execArgv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly versions: { readonly node: string };
 }
-
-/** From Node.js 24 on, V8 itself gives a semi-space 1/64 of the memory, up to 64 MiB. Earlier versions stop at 16 MiB. */
-const sizesItself = ({ versions }: Runtime): boolean => Number.parseInt(versions.node, 10) >= 24;
 
 /** The flags of the process, in the order in which Node.js applies them. */
 const flagsOf = ({ env, execArgv }: Runtime): string => [env['NODE_OPTIONS'], ...execArgv].join(' ');
@@ -32,8 +29,11 @@ export function flaggedSemiSpaceBytes(runtime: Runtime): number | undefined {
 }
 
 /** Returns the limit of a semi-space for a process with this much memory. It is a power of two, because V8 rounds up to one. */
-export function semiSpaceBytesOf(memoryBytes: number, bytesMax = 64 * MIB): number {
-  return Math.min(bytesMax, Math.max(MIB, 2 ** Math.floor(Math.log2(memoryBytes / MEMORY_DIVISOR))));
+export function semiSpaceBytesOf(memoryBytes: number): number {
+  return Math.min(
+    SEMI_SPACE_BYTES_MAX,
+    Math.max(MIB, 2 ** Math.floor(Math.log2(memoryBytes / MEMORY_DIVISOR))),
+  );
 }
 
 /**
@@ -45,9 +45,6 @@ export function youngGenerationFlags(runtime: Runtime, memoryBytes: number, node
   const own = /--(m(in|ax)[-_]semi[-_]space|max[-_]heap)[-_]size/;
   // A child inherits NODE_OPTIONS, but not the command line.
   if (own.test(flagsOf(runtime))) return runtime.execArgv.filter((flag) => own.test(flag));
-  // V8's own choice is better where it is the same, because it follows a memory limit that is set later.
-  if (sizesItself(runtime) && nodes <= 1) return [];
-  // Earlier versions get at most 32 MiB, because the next doubling would add up to 96 MiB to each process.
-  const bytes = semiSpaceBytesOf(memoryBytes / Math.max(1, nodes), (sizesItself(runtime) ? 64 : 32) * MIB);
+  const bytes = semiSpaceBytesOf(memoryBytes / Math.max(1, nodes));
   return [`--max-semi-space-size=${bytes / MIB}`];
 }

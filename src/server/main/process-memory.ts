@@ -6,7 +6,7 @@ import { flaggedSemiSpaceBytes, type Runtime, youngGenerationFlags } from '../co
 
 export function processMemory(): Memory {
   const machineBytes = totalmem();
-  // Without a cgroup limit this is undefined, 0 or 2^64, depending on the version of Node.js.
+  // Without a cgroup limit this is 0 or 2^64.
   const limitBytes = process.constrainedMemory();
   return {
     heapBytes: getHeapStatistics().heap_size_limit,

@@ -28,7 +28,7 @@ const FOLDERS = ['src', 'test/sim', 'test/node', 'test/web'];
 
 /** The options of tsconfig.json, adapted for compiling single files: the output is an ES module regardless of any package.json. */
 const OPTIONS: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2022,
+  target: ts.ScriptTarget.ES2025,
   module: ts.ModuleKind.ESNext,
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   verbatimModuleSyntax: true,

@@ -302,11 +302,10 @@ function installFiles(
  */
 function withServerFlags(text: string, { nodes }: MachineManifest): string {
   // The units do not inherit the flags of this process.
-  const [flag] = serverFlags(nodes.length, { versions: process.versions, env: {}, execArgv: [] });
-  if (flag === undefined) return text;
+  const flags = serverFlags(nodes.length, { env: {}, execArgv: [] }).join(' ');
   return text.replace(
     /^ExecStart=.*\/railkv"? (serve|services|web) /m,
-    `Environment=NODE_OPTIONS=${flag}\n$&`,
+    `Environment=NODE_OPTIONS=${flags}\n$&`,
   );
 }
 

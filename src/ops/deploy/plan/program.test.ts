@@ -1,7 +1,8 @@
 /** Packs a small imitation of an installed railkv, and unpacks it with the install script. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { filesIn } from '../folder-files.js';
@@ -23,6 +24,17 @@ const FILES = {
   'project/node_modules/hoisted/node_modules/nested/index.js': 'module.exports = "loaded";',
   'project/node_modules/unrelated/package.json': '{ "version": "1.0.0" }',
 };
+
+it('the install script refuses an older Node.js before it unpacks anything', () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'node'), '#!/bin/sh\necho v24.9.0\n', { mode: 0o755 });
+  const script = fileURLToPath(new URL('../../../../deploy/install-machine.sh', import.meta.url));
+  const env = { PATH: `${folder}:${process.env['PATH']}` };
+  expect(spawnSync('sh', [script, '--root', folder], { env, encoding: 'utf8' })).toMatchObject({
+    status: 2,
+    stderr: expect.stringMatching(/needs Node.js 26 or later, but .* is v24.9.0, and nothing was installed/),
+  });
+});
 
 it('the install script runs the packed program, which has its dependencies and nothing else', () => {
   const folder = temporaryFolder();

@@ -4,7 +4,6 @@ import { makePrivate } from '../../../env/private-files.js';
 import { listenForStop } from '../../../env/stop-signals.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { nodesOnMachine } from '../../../server/config/cache-size.js';
-import { optimiseSooner } from '../../../server/main/compiler-budget.js';
 import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
 import { readKnownCluster } from '../../../server/main/known-cluster.js';
 import { serverFlags } from '../../../server/main/process-memory.js';
@@ -125,7 +124,6 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
     });
   const warmsUp = isWarmUpOn(process.env);
   tuneGarbageCollector();
-  optimiseSooner();
   const signals = listenForStop();
   let rail: RailNode | undefined;
   const started = runNode({ ...options, environment: process.env }, (parts) => {

@@ -9,7 +9,6 @@ import type { Env } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
 import { waitForCluster } from '../../../railway/services/main/connect-cluster.js';
 import { runGateway, type SiteOptions } from '../../../railway/web/main/run-gateway.js';
-import { optimiseSooner } from '../../../server/main/compiler-budget.js';
 import type { CredentialFiles } from '../../../server/main/credential-files.js';
 import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
 import { warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
@@ -95,7 +94,6 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     );
 
   tuneGarbageCollector();
-  optimiseSooner();
   const signals = listenForStop();
   let serving: Serving | undefined;
   // Exit when the parent `railkv start` is gone. Its nodes exit too, so a gateway that is still starting would wait for them
