@@ -36,14 +36,8 @@ export function listenForStop(
   hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)),
 ): StopSignals {
   let firstAt: number | undefined;
-  let ask: (signal: StopSignal) => void = () => {};
-  let insist: (signal: StopSignal) => void = () => {};
-  const asked = new Promise<StopSignal>((resolve) => {
-    ask = resolve;
-  });
-  const insisted = new Promise<StopSignal>((resolve) => {
-    insist = resolve;
-  });
+  const { promise: asked, resolve: ask } = Promise.withResolvers<StopSignal>();
+  const { promise: insisted, resolve: insist } = Promise.withResolvers<StopSignal>();
   const listener = (signal: StopSignal): void => {
     // Without a terminal, the process was probably started with nohup and is meant to survive the hangup.
     if (signal === 'SIGHUP' && !hasTerminal) return;

@@ -8,7 +8,7 @@ type Process = { readonly address: string; readonly status: ServiceStatus | unde
 export function tariffNotes(services: readonly Process[]): Problem[] {
   const byHash = new Map<string, string[]>();
   for (const { address, status } of services)
-    if (status?.faresHash) byHash.set(status.faresHash, [...(byHash.get(status.faresHash) ?? []), address]);
+    if (status?.faresHash) byHash.getOrInsert(status.faresHash, []).push(address);
   if (byHash.size < 2) return [];
   const sides = [...byHash.values()].map((addresses) => addresses.join(', '));
   return [

@@ -49,9 +49,7 @@ const filled = async (): Promise<MemoryDisk> => {
 };
 
 async function all<T>(rows: AsyncIterable<T>): Promise<T[]> {
-  const list: T[] = [];
-  for await (const row of rows) list.push(row);
-  return list;
+  return await Array.fromAsync(rows);
 }
 
 const problems = (findings: readonly AuditFinding[]) => findings.filter(({ kind }) => kind === 'problem');

@@ -69,8 +69,7 @@ describe('a takeover', () => {
         await survivor(store);
         const power = new PowerCut(disk, at, survives);
         await power.during(async () => void (await store.takeOver(2, takeover)));
-        const findings = [];
-        for await (const finding of audit(disk)) findings.push(finding);
+        const findings = await Array.fromAsync(audit(disk));
         expect(findings.filter(({ kind }) => kind === 'problem')).toEqual([]);
         store = await openNode(disk);
         const live = store.replicas().filter(({ kind }) => kind === 'live');

@@ -94,8 +94,7 @@ describe('disk space', () => {
 
   test('is compacted in pieces that cover the whole range', async () => {
     await fill('jinghu', 12 * MIB);
-    const pieces: BoundedRange[] = [];
-    for await (const piece of piecesOf(engine, all('j'), 2 * MIB)) pieces.push(piece);
+    const pieces = await Array.fromAsync(piecesOf(engine, all('j'), 2 * MIB));
     expect(pieces.length).toBeGreaterThanOrEqual(3);
     expect(pieces[0]?.gte).toEqual(all('j').gte);
     expect(pieces.at(-1)?.lt).toEqual(all('j').lt);

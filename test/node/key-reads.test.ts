@@ -22,9 +22,7 @@ beforeEach(async () => {
 afterEach(() => cluster.shutDown());
 
 async function scan(prefix: string, options: ReadCallOptions = {}): Promise<KvPair[]> {
-  const pairs: KvPair[] = [];
-  for await (const pair of kv.scan({ prefix, ...options })) pairs.push(pair);
-  return pairs;
+  return await Array.fromAsync(kv.scan({ prefix, ...options }));
 }
 
 const followers = () => cluster.nodes.filter((node) => node !== cluster.leaderOf(1));

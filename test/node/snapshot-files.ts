@@ -6,7 +6,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import type { BackupJob } from '../../src/ops/backup/backup-job.js';
-import type { Chunk } from '../../src/ops/backup/group-file.js';
 import { type Saved, saveSnapshot } from '../../src/ops/backup/save.js';
 import { chunksOf, restoredPoint, verifyDirectory } from '../../src/ops/backup/verify.js';
 import { planRestore, restoreReplica } from '../../src/server/recovery/restore.js';
@@ -69,8 +68,7 @@ export async function restoreFiles(
       NodeStore.open(node.store.disk, { ...identity, env: testEnv(), limits: next.storeLimits }),
     );
     for (const meta of snapshot.metas) {
-      const chunks: Chunk[] = [];
-      for await (const chunk of chunksOf(directory, snapshot, meta.group)) chunks.push(chunk);
+      const chunks = await Array.fromAsync(chunksOf(directory, snapshot, meta.group));
       await next.finish(restoreReplica(store, plan, meta, () => streamOf(chunks)));
     }
     await next.finish(store.close());

@@ -129,8 +129,7 @@ describe('a split', () => {
     await cluster.run(1_000);
     for (const { store } of cluster.nodes) store.weather = { syncMsMin: 100, syncMsMax: 200, readMsMax: 0 };
     const listed = async (): Promise<number> => {
-      const runs: unknown[] = [];
-      for await (const run of tickets.runs(LINE, { date: DATES[0]! })) runs.push(run);
+      const runs = await Array.fromAsync(tickets.runs(LINE, { date: DATES[0]! }));
       return runs.length;
     };
     const found = async (): Promise<number> =>

@@ -58,11 +58,7 @@ function selfDriving(api: TicketsApi): TicketsApi {
   return {
     ...(Object.fromEntries(calls) as TicketsApi),
     async *runs(line, options) {
-      yield* await drive(async () => {
-        const all = [];
-        for await (const run of api.runs(line, options)) all.push(run);
-        return all;
-      });
+      yield* await drive(() => Array.fromAsync(api.runs(line, options)));
     },
   };
 }

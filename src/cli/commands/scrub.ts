@@ -151,7 +151,7 @@ function differences(scrubbed: readonly NodeScrub[]): Finding[] {
     for (const { group, index, digest } of done) {
       if (digest === '') continue;
       const key = `${group} ${index}`;
-      seen.set(key, [...(seen.get(key) ?? []), { nodeId, digest }]);
+      seen.getOrInsert(key, []).push({ nodeId, digest });
     }
   return [...seen]
     .filter(([, copies]) => new Set(copies.map(({ digest }) => digest)).size > 1)

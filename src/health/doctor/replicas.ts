@@ -28,7 +28,7 @@ function differing(group: GroupView, nodes: readonly NodeView[]): Finding[] {
   for (const replica of group.replicas) {
     const { applied, digest, role } = replica.status;
     if (digest === '' || role === 'damaged') continue;
-    byIndex.set(applied, [...(byIndex.get(applied) ?? []), replica]);
+    byIndex.getOrInsert(applied, []).push(replica);
   }
   const findings: Finding[] = [];
   for (const [index, replicas] of [...byIndex].sort(([a], [b]) => a - b)) {

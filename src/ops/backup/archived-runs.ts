@@ -52,8 +52,7 @@ export async function reportsWithArchive(
     await readRecords(file, (record) => {
       if ('run' in record) {
         const { run } = record.run;
-        const runs = byLine.get(run.line) ?? new Map<string, ArchivedRun>();
-        byLine.set(run.line, runs);
+        const runs = byLine.getOrInsertComputed(run.line, () => new Map<string, ArchivedRun>());
         const isPreferred = !runs.has(nameOfRun(run)) || file.cluster === slugOf(clusterId);
         select = isPreferred ? () => runs.set(nameOfRun(run), { detail: record.run, file }) : undefined;
         if (hasOrder === undefined) select?.();

@@ -43,8 +43,9 @@ export async function runsLinkedToYounger(
     const run = { line, train, date };
     const name = nameOfRun(run);
     if (oldNames.has(name)) return false;
-    const known = isStored.get(name) ?? tickets.run(run, read).then(() => true, ignoreAbsence);
-    isStored.set(name, known);
+    const known = isStored.getOrInsertComputed(name, () =>
+      tickets.run(run, read).then(() => true, ignoreAbsence),
+    );
     return await known;
   };
 

@@ -269,7 +269,5 @@ const TABLE_HASHES = new WeakMap<FareTable, string>();
 
 /** Returns a hash of the fares as they were written, which does not depend on the timetable. */
 export function hashOfTable(table: FareTable): string {
-  const hash = TABLE_HASHES.get(table) ?? hashOf(table, '');
-  TABLE_HASHES.set(table, hash);
-  return hash;
+  return TABLE_HASHES.getOrInsertComputed(table, () => hashOf(table, ''));
 }

@@ -41,8 +41,7 @@ export async function loadTrialFares(path: string, encoding?: string): Promise<F
   const places = await readPlaces(path, encoding).catch((error: unknown) => {
     throw error instanceof TimetableError ? new FileError([`${path}: ${error.message}`]) : error;
   });
-  const named = new Map<string, Place[]>();
-  for (const place of places) named.set(place.name, [...(named.get(place.name) ?? []), place]);
+  const named = Map.groupBy(places, ({ name }) => name);
   // The name decides, because a feed may give its codes to other stations later.
   const pointOf = ({ station, name }: FareStop): Point | undefined => {
     const found = named.get(name) ?? [];

@@ -216,9 +216,7 @@ class CalendarReader {
   }
 
   #service(id: string): Set<number> {
-    const days = this.#services.get(id) ?? new Set<number>();
-    this.#services.set(id, days);
-    return days;
+    return this.#services.getOrInsertComputed(id, () => new Set<number>());
   }
 
   #cover(date: string): void {

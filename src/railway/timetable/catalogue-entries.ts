@@ -61,8 +61,7 @@ function signTranslations(
   const byStation = new Map<string, Map<string, Translation>>();
   for (const { id, route, headsign: tripHeadsign, stations, labels, sequences } of trips)
     for (const [at, { code }] of stations.slice(0, -1).entries()) {
-      const found = byStation.get(code) ?? new Map<string, Translation>();
-      byStation.set(code, found);
+      const found = byStation.getOrInsertComputed(code, () => new Map<string, Translation>());
       const add = (of: string, rows: readonly Translation[]): void => {
         for (const row of rows) {
           const key = `${row.language} ${of}`;

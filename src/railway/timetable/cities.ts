@@ -130,8 +130,7 @@ async function listedCities(
       .normalize('NFKC')
       .replace(/\p{Cf}/gu, '')
       .toLowerCase();
-    const name = spellings.get(key) ?? written;
-    spellings.set(key, name);
+    const name = spellings.getOrInsert(key, written);
     const station = stops.get(id);
     if (station === undefined)
       findings.warn('UNKNOWN_STOP', FILE, row.line, `stop ${id} is not in stops.txt: the row is left out`);

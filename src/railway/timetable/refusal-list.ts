@@ -14,8 +14,7 @@ export class RefusalList {
 
   /** @param runs How many runs of this trip are rejected, which is one for each affected date. */
   add(run: RefusedRun, runs: number): void {
-    const held = this.#byReason.get(run.reason) ?? { count: 0, examples: [] };
-    this.#byReason.set(run.reason, held);
+    const held = this.#byReason.getOrInsertComputed(run.reason, () => ({ count: 0, examples: [] }));
     held.count += runs;
     this.#count += runs;
     const shown = held.examples.some((example) => example.trip === run.trip);

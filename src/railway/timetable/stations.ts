@@ -99,8 +99,7 @@ export async function readStations(
   const platformsOf = new Map<Stop, Stop[]>();
   for (const stop of stops.values()) {
     const station = parentOf(stop, stops, findings);
-    const platforms = platformsOf.get(station) ?? [];
-    platformsOf.set(station, platforms);
+    const platforms = platformsOf.getOrInsert(station, []);
     if (stop !== station) platforms.push(stop);
   }
   joinNamesakes(platformsOf);

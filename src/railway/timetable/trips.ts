@@ -195,8 +195,10 @@ class TripReader {
         );
       return;
     }
-    const repeats = this.#repeats.get(trip.id) ?? { departures: [], problem: undefined };
-    this.#repeats.set(trip.id, repeats);
+    const repeats = this.#repeats.getOrInsertComputed(trip.id, () => ({
+      departures: [],
+      problem: undefined,
+    }));
     const found = departuresOf(row);
     if ('reason' in found) repeats.problem ??= found;
     else repeats.departures.push(...found);
@@ -248,8 +250,7 @@ class TripReader {
         );
       return time ?? -1;
     }) as [number, number];
-    const calls = this.#calls.get(id) ?? [];
-    this.#calls.set(id, calls);
+    const calls = this.#calls.getOrInsert(id, []);
     calls.push({
       sequence: sequence ?? 0,
       stopId: row.get('stop_id'),

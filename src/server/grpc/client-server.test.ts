@@ -202,10 +202,7 @@ describe('a unary call', () => {
   });
 
   it('is rejected cheaply under overload, unless it settles an order', async () => {
-    let finish = (): void => {};
-    const finished = new Promise<void>((resolve) => {
-      finish = resolve;
-    });
+    const { promise: finished, resolve: finish } = Promise.withResolvers<void>();
     server = await TestServer.start(
       {
         tickets: {

@@ -161,10 +161,7 @@ class NodeRun {
   #nodeStarted = false;
   #remembered: KnownCluster | undefined;
   readonly #warned = new Set<string>();
-  #resolveRemoved: (why: string) => void = () => {};
-  readonly #removed = new Promise<string>((resolve) => {
-    this.#resolveRemoved = resolve;
-  });
+  readonly #removed = Promise.withResolvers<string>();
 
   constructor(
     private readonly options: RunOptions,
@@ -230,7 +227,7 @@ class NodeRun {
         },
         removed: (why) => {
           this.#remember({ removed: why });
-          this.#resolveRemoved(why);
+          this.#removed.resolve(why);
         },
       },
     });
@@ -280,7 +277,7 @@ class NodeRun {
     const certificate = this.#credentials?.client.current.cert;
     if (certificate !== undefined) this.#warn(certificateProblem(this.own, certificate.toString()));
     const { env } = this;
-    const removed = this.#removed;
+    const removed = this.#removed.promise;
     return {
       env,
       addresses: { peer, client, http },

@@ -42,10 +42,7 @@ export const SERVICES = {
  */
 export function serveUntilStopped(node: Stoppable, signals: StopSignals, words = NODE, delayMs = 0): Serving {
   let stopping = false;
-  let resolve: () => void = () => {};
-  const stopped = new Promise<void>((settle) => {
-    resolve = settle;
-  });
+  const { promise: stopped, resolve } = Promise.withResolvers<void>();
   const stop = (why: string): void => {
     if (stopping) return;
     stopping = true;

@@ -38,8 +38,7 @@ export function replicationStatus({
       keepsAckQuorum: group.unappliedAckQuorum !== 0,
     };
     const key = `${group.group === PLACEMENT_GROUP} ${Object.values(numbers).join()}`;
-    const shape = shapes.get(key) ?? { ...numbers, count: 0, groups: [] };
-    shapes.set(key, shape);
+    const shape = shapes.getOrInsertComputed(key, () => ({ ...numbers, count: 0, groups: [] }));
     shape.count += 1;
     if (shape.groups.length < GROUPS_PER_SHAPE_MAX) shape.groups.push(group.group);
     for (const { node, learner } of group.members)

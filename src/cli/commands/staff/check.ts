@@ -5,13 +5,7 @@
 
 import { join } from 'node:path';
 import { type Command, Option } from '@commander-js/extra-typings';
-import {
-  BarcodeVerifier,
-  type CheckResult,
-  type ListedOrder,
-  RailkvError,
-  type SignedTicket,
-} from '../../../client/index.js';
+import { BarcodeVerifier, type CheckResult, RailkvError, type SignedTicket } from '../../../client/index.js';
 import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
 import { readPem } from '../../../ops/deploy/pki/secret-files.js';
 import { BARCODE_PUBLIC_FILE } from '../../../ops/local-cluster/barcode-key.js';
@@ -208,8 +202,7 @@ async function saveForOffline(path: string, values: CheckFlags, invocation: Invo
   const { run } = await findRun(client, { ...values, train }, invocation);
   const { timezone, adjusting } = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
   const savedMs = invocation.terminal.now();
-  const orders: ListedOrder[] = [];
-  for await (const order of client.staff.orders(run, invocation.call)) orders.push(order);
+  const orders = await Array.fromAsync(client.staff.orders(run, invocation.call));
   const tickets = Object.values(saveList(path, { run, timezone, savedMs, keys }, orders).tickets);
   const count = (state: string): number => tickets.filter((each) => each.state === state).length;
   const [sold, held, refunded] = [count('sold'), count('held'), count('refunded')];

@@ -195,8 +195,7 @@ export class S3Target implements Target {
   /** @param kind The operation. Requests of one kind share their limit on the time without progress. */
   async #call<Result>(kind: string, name: string, use: (send: Send) => Promise<Result>): Promise<Result> {
     if (this.#isClosed) throw unusable(this, 'its client is closed', true);
-    const watch = this.#watches.get(kind) ?? new StallWatch(this.parts.clock);
-    this.#watches.set(kind, watch);
+    const watch = this.#watches.getOrInsertComputed(kind, () => new StallWatch(this.parts.clock));
     try {
       const result = await watch.run((watched) =>
         use((command) => {

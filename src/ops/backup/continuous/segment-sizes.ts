@@ -29,8 +29,10 @@ export class SegmentSizes {
 
   #set(number: number, bytes: number): void {
     const at = number % PAGE;
-    const page = this.#pages.get(number - at) ?? { sizes: new Uint32Array(PAGE), sum: 0 };
-    this.#pages.set(number - at, page);
+    const page = this.#pages.getOrInsertComputed(number - at, () => ({
+      sizes: new Uint32Array(PAGE),
+      sum: 0,
+    }));
     page.sum += bytes - page.sizes[at]!;
     page.sizes[at] = bytes;
     this.lowest = Math.min(this.lowest, number);

@@ -280,15 +280,14 @@ class Replay implements ReplayHost {
   }
 
   #open(group: number): ReplayedGroup {
-    const opened = this.#opened.get(group) ?? new ReplayedGroup(this, group, this.#digestsOf(group));
-    this.#opened.set(group, opened);
-    return opened;
+    return this.#opened.getOrInsertComputed(
+      group,
+      () => new ReplayedGroup(this, group, this.#digestsOf(group)),
+    );
   }
 
   #digestsOf(group: number): Map<number, string> {
-    const digests = this.#digests.get(group) ?? new Map<number, string>();
-    this.#digests.set(group, digests);
-    return digests;
+    return this.#digests.getOrInsertComputed(group, () => new Map<number, string>());
   }
 }
 

@@ -87,9 +87,9 @@ export class MachineContents {
 
   #clusterFile(suffix: string): Document {
     const { deployment, record } = this.sources;
-    const file = this.#clusterFiles.get(suffix) ?? commonClusterFile(deployment, record.clusterId);
-    this.#clusterFiles.set(suffix, file);
-    return file;
+    return this.#clusterFiles.getOrInsertComputed(suffix, () =>
+      commonClusterFile(deployment, record.clusterId),
+    );
   }
 
   #addNode({ id, peer, client, listen }: ConfiguredNode): void {

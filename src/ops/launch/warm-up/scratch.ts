@@ -26,10 +26,8 @@ export class Scratch {
   #isClosed = false;
 
   constructor() {
-    let fail: (error: unknown) => void = () => {};
-    this.failed = new Promise((_, reject) => {
-      fail = reject;
-    });
+    const { promise, reject: fail } = Promise.withResolvers<never>();
+    this.failed = promise;
     this.failed.catch(() => {}); // a part may fail when the rehearsal no longer waits for it
     const guarded = (callback: () => void) => (): void => {
       try {

@@ -325,8 +325,6 @@ class Rebuild implements ReplayHost {
   }
 
   #open(group: GroupId): ReplayedGroup {
-    const opened = this.#opened.get(group) ?? new ReplayedGroup(this, group, new Map());
-    this.#opened.set(group, opened);
-    return opened;
+    return this.#opened.getOrInsertComputed(group, () => new ReplayedGroup(this, group, new Map()));
   }
 }

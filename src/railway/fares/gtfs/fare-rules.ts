@@ -116,9 +116,9 @@ export class RuleIndex<Rule> {
   readonly #rules = new Map<string, Map<string, Map<string, Rule[]>>>();
 
   add(scope: string, from: string, to: string, rule: Rule): void {
-    const origins = entryOf(this.#rules, scope, () => new Map<string, Map<string, Rule[]>>());
-    const destinations = entryOf(origins, from, () => new Map<string, Rule[]>());
-    entryOf(destinations, to, (): Rule[] => []).push(rule);
+    const origins = this.#rules.getOrInsertComputed(scope, () => new Map<string, Map<string, Rule[]>>());
+    const destinations = origins.getOrInsertComputed(from, () => new Map<string, Rule[]>());
+    destinations.getOrInsert(to, []).push(rule);
   }
 
   /** Returns the rules of every combination of the keys. */
@@ -129,11 +129,4 @@ export class RuleIndex<Rule> {
         for (const to of tos) found.push(...(this.#rules.get(scope)?.get(from)?.get(to) ?? []));
     return found;
   }
-}
-
-/** Returns the map's entry for a key, and creates the entry if it is missing. */
-export function entryOf<V>(map: Map<string, V>, key: string, create: () => V): V {
-  const value = map.get(key) ?? create();
-  map.set(key, value);
-  return value;
 }

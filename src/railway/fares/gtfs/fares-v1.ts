@@ -7,7 +7,6 @@ import { plural } from '../../../text/format.js';
 import type { FeedSource } from '../../timetable/feed-source.js';
 import {
   conditionColumns,
-  entryOf,
   type FareRules,
   type Leg,
   type NoPrice,
@@ -85,7 +84,7 @@ async function readAttributes(feed: FeedSource): Promise<ReadonlyMap<string, rea
   const fares = new Map<string, Fare[]>();
   const required = ['fare_id', 'price', 'currency_type'];
   for await (const row of readFareFile(feed, 'fare_attributes.txt', { required }))
-    entryOf(fares, row.get('fare_id'), (): Fare[] => []).push({
+    fares.getOrInsert(row.get('fare_id'), []).push({
       agency: row.get('agency_id'),
       price: priceOf(row.get('price'), row.get('currency_type'), `fare_attributes.txt:${row.line}`),
     });

@@ -12,7 +12,6 @@ import type { FeedSource } from '../../timetable/feed-source.js';
 import { TimetableError } from '../../timetable/finding.js';
 import {
   conditionColumns,
-  entryOf,
   type FareRules,
   type NoPrice,
   type Price,
@@ -154,7 +153,7 @@ async function readProducts(
   let forOthers = 0;
   const required = ['fare_product_id', 'amount', 'currency'];
   for await (const row of readFareFile(feed, 'fare_products.txt', { required })) {
-    const prices = entryOf(offers, row.get('fare_product_id'), (): MediumPrice[] => []);
+    const prices = offers.getOrInsert(row.get('fare_product_id'), []);
     const medium = row.get('fare_media_id');
     if (medium !== '') media.add(medium);
     if (defaults.has(row.get('rider_category_id')))
@@ -193,10 +192,10 @@ function checkListed(column: string, id: string, ids: readonly string[]): void {
 async function readAreas(feed: FeedSource): Promise<ReadonlyMap<string, readonly string[]>> {
   const areas = new Map<string, string[]>();
   for await (const row of readFareFile(feed, 'stop_areas.txt', { required: ['area_id', 'stop_id'] }))
-    entryOf(areas, row.get('stop_id'), (): string[] => []).push(row.get('area_id'));
+    areas.getOrInsert(row.get('stop_id'), []).push(row.get('area_id'));
   for await (const row of readFareFile(feed, 'stops.txt', { required: ['stop_id'] })) {
     const inherited = areas.get(row.get('parent_station'));
-    if (inherited !== undefined) entryOf(areas, row.get('stop_id'), () => inherited);
+    if (inherited !== undefined) areas.getOrInsert(row.get('stop_id'), inherited);
   }
   return areas;
 }

@@ -16,7 +16,7 @@ import { NEAR_S, publishedNumbers } from '../../timetable/match/similarity.js';
 import { readAgencies, readRoutes } from '../../timetable/routes.js';
 import { type FeedStation, readStations } from '../../timetable/stations.js';
 import { TrainLines } from '../../timetable/train-lines.js';
-import { entryOf, type Leg } from './fare-rules.js';
+import type { Leg } from './fare-rules.js';
 import { type FeedTrain, readFeedTrains } from './feed-trains.js';
 
 const DAY_S = 86_400;
@@ -184,7 +184,7 @@ export class FeedJourneys {
   /** @returns seconds since the start of the local day, or NaN */
   timeOfDay(atMs: number | undefined): number {
     if (atMs === undefined) return Number.NaN;
-    const startMs = entryOf(this.#dayStartsMs, String(Math.floor(atMs / QUARTER_HOUR_MS)), () =>
+    const startMs = this.#dayStartsMs.getOrInsertComputed(String(Math.floor(atMs / QUARTER_HOUR_MS)), () =>
       dayStartMs(dateIn(this.timezone, atMs), this.timezone),
     );
     return ((atMs - startMs) / 1_000 + DAY_S) % DAY_S;

@@ -15,7 +15,6 @@ import {
   readInSeatTransfers,
 } from '../../timetable/through-trains.js';
 import { numberOfRoute, numberOfTrip } from '../../timetable/train-number.js';
-import { entryOf } from './fare-rules.js';
 
 /** The most through trains that are built from one first trip. A trip can continue as different trips on different dates. */
 const CHAINS_MAX = 64;
@@ -102,7 +101,7 @@ async function readCalls(
     const [stop, station] = [row.get('stop_id'), stations.get(row.get('stop_id'))];
     if (station === undefined) continue;
     const [arrival, departure] = [gtfsTime(row.get('arrival_time')), gtfsTime(row.get('departure_time'))];
-    entryOf(calls, row.get('trip_id'), (): Call[] => []).push({
+    calls.getOrInsert(row.get('trip_id'), []).push({
       sequence: wholeNumber(row.get('stop_sequence')) ?? 0,
       stop,
       station,

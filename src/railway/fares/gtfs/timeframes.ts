@@ -11,7 +11,7 @@ import { readAgencies } from '../../timetable/routes.js';
 import { gtfsTime, weekday } from '../../timetable/service-day.js';
 import { calendarDate } from '../../timetable/spelled-dates.js';
 import { readStations } from '../../timetable/stations.js';
-import { entryOf, readFareFile } from './fare-rules.js';
+import { readFareFile } from './fare-rules.js';
 
 const FILE = 'timeframes.txt';
 const WEEKDAYS = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday'];
@@ -51,9 +51,9 @@ export async function readTimeframes(feed: FeedSource): Promise<Timeframes> {
     ];
     if (fromS === undefined || untilS === undefined || fromS >= untilS || untilS > DAY_S)
       return fail(FILE, row, 'start_time and end_time must be ascending times from 00:00:00 to 24:00:00');
-    const service = entryOf(services, id, (): Service => ({ weeks: [], exceptions: new Map() }));
-    entryOf(groups, row.get('timeframe_group_id'), (): Timeframe[] => []).push({ fromS, untilS, service });
-    entryOf(firstRows, id, () => row);
+    const service = services.getOrInsertComputed(id, (): Service => ({ weeks: [], exceptions: new Map() }));
+    groups.getOrInsert(row.get('timeframe_group_id'), []).push({ fromS, untilS, service });
+    firstRows.getOrInsert(id, row);
   }
   if (groups.size === 0) return { has: () => false, includes: () => false, calendarAt: () => '' };
   await readServices(feed, services);

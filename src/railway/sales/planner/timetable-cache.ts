@@ -185,8 +185,7 @@ function reopened(
   if (registered.every(({ station }) => !station.formerLines?.length)) return registered;
   const byLine = new Map<string, Set<string>>();
   for (const { line, stops } of coming) {
-    const codes = byLine.get(line) ?? new Set<string>();
-    byLine.set(line, codes);
+    const codes = byLine.getOrInsertComputed(line, () => new Set<string>());
     for (const { station } of stops) codes.add(station);
   }
   return registered.map((entry) => {

@@ -150,8 +150,7 @@ export function withinWalk(stations: readonly TransferStation[]): number[][] {
   const bandOf = stations.map(
     ({ coordinates }) => coordinates && Math.floor(coordinates.latitude / BAND_DEGREES),
   );
-  for (const [at, band] of bandOf.entries())
-    if (band !== undefined) bands.set(band, [...(bands.get(band) ?? []), at]);
+  for (const [at, band] of bandOf.entries()) if (band !== undefined) bands.getOrInsert(band, []).push(at);
   return bandOf.map((band, at) =>
     (band === undefined ? [] : [band - 1, band, band + 1])
       .flatMap((each) => bands.get(each) ?? [])

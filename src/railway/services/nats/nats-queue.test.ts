@@ -88,10 +88,7 @@ describe('a queue in NATS JetStream', () => {
       clusterId: CLUSTER,
       env: testEnv,
     });
-    let goOn = (): void => {};
-    const isBack = new Promise<void>((resolve) => {
-      goOn = resolve;
-    });
+    const { promise: isBack, resolve: goOn } = Promise.withResolvers<void>();
     const taken: string[] = [];
     const tell = async ({ order: { reference } }: OutboxTask): Promise<void> => {
       taken.push(reference);

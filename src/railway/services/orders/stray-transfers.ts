@@ -36,8 +36,7 @@ export async function strayTransfer(
       .filter(([second, ms]) => (ms ?? Infinity) > waitMs && (first !== second || isWithinStation(from, to)))
       .map(([second]) => [first, second] as const),
   );
-  const matched = matchedNames.get(rules.transfers) ?? new Set<string>();
-  matchedNames.set(rules.transfers, matched);
+  const matched = matchedNames.getOrInsertComputed(rules.transfers, () => new Set<string>());
   const unmatched = [...new Set(stricter.flat())].filter((name) => !matched.has(name));
   for (let at = 0; at < unmatched.length; at += STATIONS_PER_QUERY_MAX) {
     const found = await tickets.stations(unmatched.slice(at, at + STATIONS_PER_QUERY_MAX), call);

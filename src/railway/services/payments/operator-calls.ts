@@ -60,10 +60,10 @@ export function checkNote(text: string | null | undefined, field: string): strin
 }
 
 function byPayment(shares: readonly pb.ArchivedShare.$Properties[]): Map<string, ArchivedShare[]> {
-  const grouped = new Map<string, ArchivedShare[]>();
-  for (const share of shares.map((each) => new pb.ArchivedShare(each)))
-    grouped.set(share.payment, [...(grouped.get(share.payment) ?? []), share]);
-  return grouped;
+  return Map.groupBy(
+    shares.map((each) => new pb.ArchivedShare(each)),
+    ({ payment }) => payment,
+  );
 }
 
 export class OperatorCalls {

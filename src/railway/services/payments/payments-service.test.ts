@@ -78,8 +78,7 @@ async function reconciled(
 }
 
 async function bankAndOrdersAgree(): Promise<void> {
-  const payments = [];
-  for await (const payment of bank.provider.list(0)) payments.push(payment);
+  const payments = await Array.fromAsync(bank.provider.list(0));
   expect(disagreements(orders.all(), payments)).toEqual([]);
 }
 

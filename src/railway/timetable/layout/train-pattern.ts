@@ -7,10 +7,8 @@
 export function trainPattern(pattern: string): (train: string) => boolean {
   const source = pattern
     .split('')
-    .map((character) => (character === '*' ? '.*' : character === '?' ? '.' : literal(character)))
+    .map((character) => (character === '*' ? '.*' : character === '?' ? '.' : RegExp.escape(character)))
     .join('');
   const expression = new RegExp(`^${source}$`, 'iu');
   return (train) => train.split('/').some((number) => expression.test(number));
 }
-
-const literal = (character: string): string => character.replace(/[\\^$.|+()[\]{}/]/gu, '\\$&');

@@ -419,8 +419,10 @@ class Rewriting {
     const lines = new Map<string, { stations: Map<string, Station>; runs: number }>();
     for (const { plan, source, isForeign } of this.#runs()) {
       if (isForeign) continue;
-      const line = lines.get(plan.run.line) ?? { stations: new Map<string, Station>(), runs: 0 };
-      lines.set(plan.run.line, line);
+      const line = lines.getOrInsertComputed(plan.run.line, () => ({
+        stations: new Map<string, Station>(),
+        runs: 0,
+      }));
       line.runs += 1;
       for (const { station } of source.stops) {
         const registered = this.stations.get(station);

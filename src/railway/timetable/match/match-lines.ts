@@ -86,8 +86,7 @@ export async function matchLines(
     );
   const owners = new Map([...pairs.ofPublished].map(([published, feed]) => [published, [feed]]));
   for (const { feed, published, byTrains } of evidence)
-    if (byTrains && !pairs.ofPublished.has(published))
-      owners.set(published, [...(owners.get(published) ?? []), feed]);
+    if (byTrains && !pairs.ofPublished.has(published)) owners.getOrInsert(published, []).push(feed);
   return { idOf: pairs.ofFeed, owners, conflicts };
 }
 

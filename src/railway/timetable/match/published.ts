@@ -43,8 +43,7 @@ export class Published {
         this.tickets.stations(request, { ...READ, transfers: true }),
       )) {
         if (station === undefined) continue;
-        const known = this.#stations.get(station.code) ?? { ...station, lines };
-        this.#stations.set(station.code, known);
+        const known = this.#stations.getOrInsertComputed(station.code, () => ({ ...station, lines }));
         this.#answers.get(text)?.push(known);
       }
     });

@@ -81,9 +81,5 @@ export function findWitnesses(plan: TimetablePlan, published: readonly RunSummar
 
 function cached<T>(compute: (key: string) => T): (key: string) => T {
   const known = new Map<string, T>();
-  return (key) => {
-    const value = known.get(key) ?? compute(key);
-    known.set(key, value);
-    return value;
-  };
+  return (key) => known.getOrInsertComputed(key, compute);
 }

@@ -135,8 +135,7 @@ export function suggestTrainLines(plan: TimetablePlan, countMin = SUGGESTED_LINE
 }
 
 function addAll(sets: Map<string, Set<string>>, key: string, values: Iterable<string>): void {
-  const set = sets.get(key) ?? new Set<string>();
-  sets.set(key, set);
+  const set = sets.getOrInsertComputed(key, () => new Set<string>());
   for (const value of values) set.add(value);
 }
 

@@ -11,8 +11,7 @@ export function servedUntilOf(
   const byLine = new Map<string, Map<string, string>>();
   for (const { plan } of runs) {
     const { line, date } = plan.run;
-    const lastDates = byLine.get(line) ?? new Map<string, string>();
-    byLine.set(line, lastDates);
+    const lastDates = byLine.getOrInsertComputed(line, () => new Map<string, string>());
     for (const { station } of plan.stops)
       if (date > (lastDates.get(station) ?? '')) lastDates.set(station, date);
   }

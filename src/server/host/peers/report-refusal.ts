@@ -17,10 +17,7 @@ export async function reportRefusal(
   handlers: PeerHandlers,
 ): Promise<void> {
   const waiting = new Set<string>();
-  let resolve = (): void => {};
-  const reported = new Promise<void>((done) => {
-    resolve = done;
-  });
+  const { promise: reported, resolve } = Promise.withResolvers<void>();
   await transport.start({
     ...handlers,
     hello: (toNode) => ({ ...handlers.hello(toNode), oldCopy: true }),

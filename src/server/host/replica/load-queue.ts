@@ -38,10 +38,7 @@ export class LoadQueue {
   }
 
   enter(forEntry: boolean): Place {
-    let take = (): void => undefined;
-    const taken = new Promise<void>((resolve) => {
-      take = resolve;
-    });
+    const { promise: taken, resolve: take } = Promise.withResolvers<void>();
     (forEntry ? this.#forEntries : this.#forReads).add(take);
     this.#fill();
     return {

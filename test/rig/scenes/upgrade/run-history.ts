@@ -203,9 +203,7 @@ export class RunHistory {
   }
 
   async #ordersOf({ run }: RunDetail) {
-    const orders = [];
-    for await (const order of this.old.staff.orders(run, NOW)) orders.push(order);
-    return orders;
+    return await Array.fromAsync(this.old.staff.orders(run, NOW));
   }
 
   /** Waits until each order of the run has enough changes in its history, and has no pending refund or message. */

@@ -28,9 +28,7 @@ async function sold(): Promise<ProviderPayment> {
 }
 
 async function listed(sinceMs: number): Promise<ProviderPayment[]> {
-  const payments: ProviderPayment[] = [];
-  for await (const payment of rig.provider.list(sinceMs)) payments.push(payment);
-  return payments;
+  return await Array.fromAsync(rig.provider.list(sinceMs));
 }
 
 describe('an Alipay link', () => {

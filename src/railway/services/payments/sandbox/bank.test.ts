@@ -84,8 +84,7 @@ describe('the sandbox bank', () => {
 
   it('charges twice: a payment of its own, for the same order', async () => {
     const first = await paidWith('twice');
-    const all: ProviderPayment[] = [];
-    for await (const payment of bank.provider.list(0)) all.push(payment);
+    const all = await Array.fromAsync(bank.provider.list(0));
     expect(all.map(({ id, order, state }) => [id === first.id, order, state])).toEqual([
       [true, order, 'paid'],
       [false, order, 'paid'],
