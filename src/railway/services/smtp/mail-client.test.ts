@@ -122,6 +122,29 @@ describe('an e-mail', () => {
     expect((await clientWith().send(MAIL))?.why).toBe(`the mail server replied to RCPT TO with ${masked}`);
   });
 
+  it.each(['.alice@alice.example', 'alice\u200b@alice.example', 'alice\uff20x@alice.example'])(
+    'to the malformed address %j is given up, and is no fault of the server',
+    async (to) => {
+      const { clientWith, mails } = await mailServer({
+        replies: { EHLO: '250-mail.example\r\n250 SMTPUTF8' },
+      });
+      expect(await clientWith().send({ ...MAIL, to })).toEqual({
+        why: 'the address is malformed',
+        final: true,
+      });
+      expect(mails).toEqual([]);
+    },
+  );
+
+  it('from a malformed sender is retried, because an operator can correct the sender', async () => {
+    const { clientWith } = await mailServer();
+    const why = expect.stringContaining('Invalid sender');
+    expect(await clientWith({ from: 'Rail (tickets <t@railway.example>' }).send(MAIL)).toEqual({
+      why,
+      serverFault: why,
+    });
+  });
+
   it('is retried if the server is unreachable, or does not respond in time', async () => {
     const { clientWith, stop } = await mailServer({ scanMs: 2_000 });
     const late = await clientWith({}, { ...MAIL_TIMES, responseMs: 100 }).send(MAIL);

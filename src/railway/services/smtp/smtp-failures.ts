@@ -23,6 +23,9 @@ interface Login {
 export function mailFailureOf(thrown: unknown, to: string, login: Login | undefined): MailFailure {
   const error = thrown as NodemailerError;
   const { response = '', permanent } = error;
+  // nodemailer itself has rejected the recipient, without asking the server.
+  if (error.command === 'API' && error.rejected?.length)
+    return { why: 'the address is malformed', final: true };
   const why = withoutAddresses(withoutPassword(reasonOf(error), login), to).replace(/\s+/g, ' ');
   if (isAboutMail(error) && BAD_RECIPIENT.test(response)) return { why, final: true };
   if (isAboutMail(error) && (permanent !== true || ABOUT_MAILBOX.test(response))) return { why };
