@@ -39,7 +39,7 @@ const NOT_FAST = [
   'test/{security,web}/**/*.test.ts',
   'test/portability.test.ts',
   'test/rig/scenes.test.ts',
-  'test/sim/{sim,regressions,railway/railway,reverts/reverts,repeats/repeats,disasters/disasters,interruptions/interruptions}.test.ts',
+  'test/sim/{sim,regressions,railway/railway,reverts/reverts,repeats/repeats,floor/floor,disasters/disasters,interruptions/interruptions}.test.ts',
   'test/sim/lasting/*.test.ts',
   'bench/{builds,day,failover,overload,peers,sustained,web}.test.ts',
   'examples/**/*.test.ts',
@@ -55,7 +55,7 @@ const REGRESSIONS =
 const SLOW = [
   'test/rig/scenes.test.ts',
   'test/cluster/older-*.test.ts',
-  'test/sim/{sim,regressions,disasters/disasters}.test.ts',
+  'test/sim/{sim,regressions,floor/floor,disasters/disasters}.test.ts',
   'test/web/shop.test.ts',
   'test/{compatibility,suggested}/*.test.ts',
   ...new Set(REGRESSIONS),

@@ -4,14 +4,12 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { PlacedOrder } from '../../src/client/index.js';
-import { SortedTable } from '../../src/store/memory/sorted-table.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { Cluster } from '../sim/cluster.js';
+import { imageOf, type RecordedDisk } from '../sim/recorded-disk.js';
 import { BookingOffice, change, FARE, refusalOf, ride } from './booking-office.js';
 
 type Name = 'party' | 'changed' | 'itinerary' | 'single' | 'unpaid' | 'waiter' | 'crowd';
-/** Names with bytes, both in latin1. */
-type Entries = [string, string][];
 
 const stored = JSON.parse(
   gunzipSync(readFileSync(join(projectRoot, 'test/cluster/written-by-610e2289/bookings.json.gz'))).toString(),
@@ -19,25 +17,14 @@ const stored = JSON.parse(
   nowMs: number;
   ledger: string;
   references: Record<Name, string>;
-  disks: { engines: [string, Entries][]; files: Entries }[];
+  disks: RecordedDisk[];
 };
 const { references } = stored;
-const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'latin1'));
-
-function tableOf(rows: Entries): SortedTable<Uint8Array> {
-  const table = new SortedTable<Uint8Array>();
-  for (const [key, value] of rows) table.set(key, bytesOf(value));
-  return table;
-}
 
 async function upgraded(): Promise<Cluster> {
   const cluster = new Cluster({ seed: 2 });
   await cluster.time.runUntil(stored.nowMs);
-  for (const [at, { engines, files }] of stored.disks.entries())
-    cluster.nodes[at]!.disk.restore({
-      engines: engines.map(([name, rows]) => [name, tableOf(rows)]),
-      files: files.map(([name, text]) => [name, bytesOf(text)]),
-    });
+  for (const [at, disk] of stored.disks.entries()) cluster.nodes[at]!.disk.restore(imageOf(disk));
   await cluster.finish(Promise.all(cluster.nodes.map((node) => node.start())));
   await cluster.run(20_000);
   return cluster;

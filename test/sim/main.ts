@@ -43,6 +43,7 @@ interface Flags {
   readonly advice?: true;
   readonly disasters?: true;
   readonly repeats?: true;
+  readonly floor?: true;
   readonly railway?: true;
   readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
@@ -111,6 +112,10 @@ const program = developmentCommand('sim')
   .option('--advice', 'faults stop the sales, and an operator who sees only the status follows its steps')
   .option('--disasters', 'disks are lost at the worst moment, and an operator follows the manual')
   .option('--repeats', 'callers repeat their request ids hours later, across splits, moves and restarts')
+  .option(
+    '--floor',
+    'the disks of older releases are opened, and reach the lowest supported level under faults',
+  )
   .option('--diary', 'with --railway, print every event')
   .option('--menu', 'print every kind of fault and how often it is drawn, as test/sim/FAULTS.md has it')
   .option(
@@ -150,6 +155,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.advice && { advice: true as const }),
     ...(flags.disasters && { disasters: true as const }),
     ...(flags.repeats && { repeats: true as const }),
+    ...(flags.floor && { floor: true as const }),
     ...(flags.railway && { railway: true as const, diary: flags.diary === true }),
   };
   const progress = new Progress(count, flags.minutes);
@@ -171,7 +177,7 @@ async function main(flags: Flags): Promise<number> {
   const [failure] = result.failures;
   if (flags.railway) return printRailwayFigures(result, first) && failure === undefined ? 0 : 1;
   if (flags.overload) printOverloadFigures(result, first);
-  else if (flags.reverts || flags.lasting || flags.advice || flags.disasters || flags.repeats)
+  else if (flags.reverts || flags.lasting || flags.advice || flags.disasters || flags.repeats || flags.floor)
     printSceneFigures(result, first);
   else if (flags.core) printCoreFigures(result, first);
   else {

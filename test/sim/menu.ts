@@ -92,7 +92,8 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
     { fault: 'a process that stands still and goes on', kinds: ['pause'] },
     { fault: 'a slow processor; an event loop that stalls', kinds: ['slow', 'pause'] },
     {
-      fault: 'mixed versions: a rolling upgrade, after which the plain keys are migrated from hash buckets',
+      fault:
+        'mixed versions: a rolling upgrade from the previous release, after which the cluster level rises',
       kinds: ['upgrade'],
       note: 'the old nodes run this code, limited to the older cluster level',
     },

@@ -230,7 +230,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     keys: options.keys ?? forKeys.chance(0.5),
     links: options.links ?? new SeededRandom(seed ^ 0x11ed).chance(0.3),
     typed: options.typed ?? new SeededRandom(seed ^ 0x79ed).chance(0.3),
-    shared: !possible.includes('upgrade') && (options.shared ?? new SeededRandom(seed ^ 0x54a2).chance(0.6)),
+    shared: options.shared ?? new SeededRandom(seed ^ 0x54a2).chance(0.5),
     backup,
   };
 }
@@ -245,8 +245,6 @@ function canHappen(kind: FaultKind, shape: Shape, kinds: readonly FaultKind[]): 
   if (kind === 'deadNode') return sparesDisks && !kinds.some(costsDisk) && !kinds.includes('lostQuorum');
   if (kind === 'lowDisk') return shape.nodes > 1 && !kinds.some(costsDisk);
   if (kind === 'lostQuorum') return shape.replicas >= 3 && !kinds.some(costsDisk) && !kinds.some(isMember);
-  // A node that is lost during an upgrade keeps the cluster at a level that has no such command.
-  if (kind === 'setReplication' && kinds.includes('upgrade') && kinds.some(costsDisk)) return false;
   if (isMember(kind)) {
     if (shape.nodes === 1) return false;
     if (!sparesDisks || !kinds.some(costsDisk)) return true;
@@ -352,7 +350,7 @@ function drawFaults(
     }
   }
   if (kinds.includes('upgrade')) {
-    // Upgrade once and early, so that the migration overlaps with the other faults.
+    // Upgrade once and early, so that the rise of the level overlaps with the other faults.
     const thirdMs = Math.ceil(durationMs / 3);
     const [atMs, forMs] = [random.between(thirdMs >> 1, thirdMs), random.between(1, thirdMs)];
     drawn.push({ kind: 'upgrade', atMs, forMs, dice: dice() });

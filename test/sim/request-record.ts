@@ -8,7 +8,6 @@
  * requests and unknown outcomes leave several allowed values.
  */
 import type { GroupChange, GroupChangeProgress } from '../../src/client/admin/change-group-types.js';
-import { LEVEL_OF } from '../../src/proto/versions.js';
 import { describeChange } from '../../src/server/host/membership/group-change.js';
 import { hostRowOf } from '../../src/server/host/replica/host-row.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
@@ -32,8 +31,6 @@ export interface Request {
   /** The text under which `railkv group show` lists the request. */
   readonly text: string;
   readonly beganMs: number;
-  /** True if a node was below the cluster level that records requests when the request began. */
-  readonly predatesRecords: boolean;
   /** When the administrator got the last response. It is infinite while the request may still be recorded. */
   endedMs: number;
   /** Whether the cluster acknowledged that it has recorded the request. */
@@ -58,11 +55,6 @@ interface Write<Value> {
 /** A request as it concerns one group. */
 interface Entry extends Omit<Write<never>, 'values'> {
   readonly request: Request;
-  /**
-   * False also if the request began before the upgrade that records requests, and was then superseded, or acknowledged after the group
-   * was split off. Its learner may be older than the upgrade, which keeps such a learner.
-   */
-  readonly isRecorded: boolean;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -78,8 +70,6 @@ export class RequestRecord implements Checker {
   constructor(
     private readonly cluster: Cluster,
     private readonly shape: Shape,
-    /** True if the cluster starts at a level at which requests are not recorded. */
-    private readonly mayForget: boolean,
   ) {}
 
   /** Records a request before it is first sent. */
@@ -90,9 +80,6 @@ export class RequestRecord implements Checker {
       asked,
       text: textOf(asked),
       beganMs: this.cluster.time.nowMs,
-      predatesRecords: this.cluster
-        .live()
-        .some((node) => node.replicas().length > 0 && node.running.core.view.level < LEVEL_OF.intents),
       endedMs: NEVER,
       acknowledged: false,
       carriedOutMs: NEVER,
@@ -111,7 +98,6 @@ export class RequestRecord implements Checker {
   close(request: Request, response: Pick<GroupChangeProgress, 'done' | 'request'> | undefined): void {
     const { nowMs } = this.cluster.time;
     request.endedMs = nowMs;
-    // Below the cluster level that records requests, a change lives in a leader's memory and promises nothing lasting.
     request.acknowledged =
       response !== undefined && (response.request !== undefined || request.group === undefined);
     if (response?.done === true) request.carriedOutMs = Math.min(request.carriedOutMs, nowMs);
@@ -188,11 +174,9 @@ export class RequestRecord implements Checker {
       const splitMs = untilMs.get(request.group ?? group);
       if (splitMs === undefined || beganMs > splitMs) return [];
       const supersededMs = this.#supersededMs(request, [...untilMs.keys()]);
-      const isRecorded =
-        acknowledged && (!request.predatesRecords || (endedMs <= splitMs && supersededMs === undefined));
       const certain =
         acknowledged && supersededMs === undefined && Math.max(endedMs, carriedOutMs) <= splitMs;
-      return [{ request, isRecorded, certain, beganMs, endedMs: Math.max(endedMs, supersededMs ?? 0) }];
+      return [{ request, certain, beganMs, endedMs: Math.max(endedMs, supersededMs ?? 0) }];
     });
   }
 
@@ -236,8 +220,7 @@ export class RequestRecord implements Checker {
       if (asked.kind === 'removeReplica' && asked.node === node) return [{ ...entry, values: [false] }];
       if (arrivalOf(asked) !== node) return [];
       if (asked.kind === 'addReplica' && asked.learner === true) return [{ ...entry, values: [true] }];
-      // An unrecorded change that its leader forgets leaves a learner behind, which the child of a split inherits.
-      return [{ ...entry, values: entry.isRecorded || !this.mayForget ? [false] : [false, true] }];
+      return [{ ...entry, values: [false] }];
     });
     return allowed(false, writes);
   }

@@ -17,7 +17,7 @@ import { Dialogue } from './dialogue.js';
 import { Disaster } from './disaster.js';
 import { EventHash } from './event-hash.js';
 import { FAULTS } from './faults/index.js';
-import { OLD_VERSIONS, unmigrated } from './faults/versions.js';
+import { OLD_VERSIONS } from './faults/versions.js';
 import { Figures } from './figures.js';
 import { Keeper } from './keeper.js';
 import { checkGroupTimes } from './late-command.js';
@@ -137,7 +137,7 @@ class Simulation implements World {
     this.#keeper = new Keeper(this.cluster, this.#random.fork(), plan.disksToLose, (property, message) =>
       this.#note(property, message),
     );
-    this.#record = new RequestRecord(this.cluster, plan.shape, plan.startsOld);
+    this.#record = new RequestRecord(this.cluster, plan.shape);
     this.#operator = new Operator(this, this.#record);
     this.#machines = new Machines(this.cluster, this.#keeper, this, this.#record);
     const checkers = options.checkers ?? (() => createCheckers(excuses));
@@ -332,7 +332,6 @@ class Simulation implements World {
       if (wrong !== undefined) this.#addWhereMissing();
       return wrong ?? hanging(this.cluster);
     });
-    await this.#eventually('MigrationEnds', CHANGED_WITHIN_MS, () => unmigrated(this.cluster));
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(this.cluster));
     await this.#eventually('MachinesSettle', SETTLED_WITHIN_MS, () =>
       unsettled(this.cluster, this.#machines, this.#keeper),

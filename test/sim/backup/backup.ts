@@ -10,7 +10,6 @@ import { encodeGroupFile, type GroupWriter } from '../../../src/ops/backup/group
 import type { Positions } from '../../../src/ops/backup/log/log-tail.js';
 import type { SavedGroup } from '../../../src/ops/backup/manifest.js';
 import { replay } from '../../../src/ops/backup/replay/replay.js';
-import { LEVEL_OF } from '../../../src/proto/versions.js';
 import { MemoryDisk } from '../../../src/store/memory/memory-disk.js';
 import { testEnv } from '../../../src/store/testing/world.js';
 import type { Cluster } from '../cluster.js';
@@ -66,7 +65,6 @@ export class SimBackup {
 
   /** Checks everything that the backup has written. The faults must have ended, and the clients must be idle. */
   async audit(): Promise<void> {
-    if (!this.#hasLevel) return;
     for (const group of await this.#restoreNewest()) this.history.checkReplayed(group);
     const store = this.#storeOf(
       new Map([...this.#processes.written].map(([name, { bytes }]) => [name, bytes])),
@@ -92,12 +90,7 @@ export class SimBackup {
 
   /** A recovery rewrites the history, so only the digests that the nodes have shipped are compared. */
   async auditAfterRecovery(): Promise<void> {
-    if (this.#hasLevel) await this.#restoreNewest();
-  }
-
-  /** A node that is lost during an upgrade may keep the cluster at an older level. */
-  get #hasLevel(): boolean {
-    return this.cluster.live().some(({ node }) => (node?.core.view.level ?? 0) >= LEVEL_OF.backup);
+    await this.#restoreNewest();
   }
 
   async #awaitPoint(withinMs: number): Promise<void> {
@@ -164,7 +157,7 @@ export class SimBackup {
     const { cluster } = this;
     // Deleting a base takes a lock. With the short retention, that write recurs before a group with a dead replica may quiesce.
     this.#processes.lengthenRetention();
-    if (this.#hasLevel) await this.#awaitPoint(BASE_WITHIN_MS);
+    await this.#awaitPoint(BASE_WITHIN_MS);
     const open = new Set(
       cluster
         .live()

@@ -69,10 +69,7 @@ export class BackupProcesses {
       keepMs: this.#keepMs,
       version: 'sim',
     });
-    await this.shipper.run(new AbortController().signal).catch((error: unknown) => {
-      if (!(error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD')) throw error;
-      end();
-    });
+    await this.shipper.run(new AbortController().signal);
   }
 
   /** Takes cuts in quick succession while the faults last, because one round a second rarely meets a race. */

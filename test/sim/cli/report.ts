@@ -22,6 +22,8 @@ export interface RunFlags extends PlanOptions {
   readonly disasters?: true;
   /** Repeats request ids after hours. See `test/sim/repeats/`. */
   readonly repeats?: true;
+  /** Opens the disks of older releases. See `test/sim/floor/`. */
+  readonly floor?: true;
   /** Simulates weeks of a railway. See `test/sim/railway/`. */
   readonly railway?: true;
   /** Prints every event of the railway. */
@@ -34,6 +36,7 @@ export function replayCommand(seed: number, run: RunFlags): string {
   if (run.reverts) return `npm run sim -- --reverts --seed ${seed}`;
   if (run.advice) return `npm run sim -- --advice --seed ${seed}`;
   if (run.disasters) return `npm run sim -- --disasters --seed ${seed}`;
+  if (run.floor) return `npm run sim -- --floor --seed ${seed}`;
   if (run.repeats) return `npm run sim -- --repeats --seed ${seed}`;
   if (run.lasting) return `npm run sim -- --lasting --seed ${seed}`;
   if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;

@@ -2,6 +2,7 @@
 
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';
+import { simulateFloor } from '../floor/floor.js';
 import { simulateAdvice } from '../lasting/advice.js';
 import { simulateLasting } from '../lasting/lasting.js';
 import { takeUnlistedReasons } from '../listed-reasons.js';
@@ -47,6 +48,7 @@ async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
     return { ...(await (await import('../disasters/disasters.js')).simulateDisaster(seed)), faults: [] };
   if (run.overload) return { ...(await simulateOverload(seed)), faults: [] };
   if (run.reverts) return { ...(await simulateRevert(seed)), faults: [] };
+  if (run.floor) return { ...(await simulateFloor(seed)), faults: [] };
   if (run.repeats) return { ...(await simulateRepeats(seed)), faults: [] };
   if (run.lasting) return { ...(await simulateLasting(seed)), faults: [] };
   if (run.advice) return { ...(await simulateAdvice(seed)), faults: [] };

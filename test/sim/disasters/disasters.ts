@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { VERSIONS } from '../../../src/proto/versions.js';
 import { Cluster } from '../cluster.js';
+import { OLD_VERSIONS } from '../faults/versions.js';
 import { Scene, type SceneResult } from '../scene.js';
 import { PropertyViolation, type SimEvent } from '../world.js';
 import { Aftermath } from './aftermath.js';
@@ -50,8 +51,6 @@ const WAYS = [
   'restore',
 ] as const;
 
-/** The last level without a stop of sales for one group. A recovery must work there too, because lost nodes keep the level from rising. */
-const HELD_LEVEL = 30;
 /** The time in which the survivors notice the loss. */
 const NOTICED_MS = 10_000;
 /** The mean pause of a buyer before the loss, and while the operator works. */
@@ -64,7 +63,6 @@ class DisasterScene extends Scene {
   /** The first exception of any task. */
   #error: Error | undefined;
   #folder = '';
-  #isHeld = false;
   #site!: Site;
   #ledger!: Ledger;
   #services: Services | undefined;
@@ -126,8 +124,9 @@ class DisasterScene extends Scene {
     this.happened(`cluster: ${isPaid ? 'takes' : 'takes no'} payments`);
     if ('withoutPlacement' in shape) this.happened('cluster: some nodes have no replica of group 0');
     const sales = isPaid ? 'paid' : 'open';
-    this.#isHeld = random.chance(0.2);
-    const versions = this.#isHeld ? { ...VERSIONS, level: HELD_LEVEL } : VERSIONS;
+    // A recovery must also work at the level of the previous release, because lost nodes keep the level from rising.
+    const isHeld = random.chance(0.2);
+    const versions = isHeld ? OLD_VERSIONS : VERSIONS;
     const cluster = new Cluster({
       seed: this.seed,
       ...shape,
@@ -143,7 +142,7 @@ class DisasterScene extends Scene {
     this.#site = site;
     const admin = await site.connect('admin');
     await site.driver.drive(importRuns(admin, MAIN_RUNS));
-    if (this.#isHeld) await this.#upgradeWithLevelHeld();
+    if (isHeld) await this.#upgradeWithLevelHeld();
     this.#services = isPaid ? new Services(site) : undefined;
     await this.#services?.start();
     this.#buyers = new Buyers(site, this.#services, this.#ledger, story, random.fork());
@@ -190,7 +189,7 @@ class DisasterScene extends Scene {
     const upToDateMs = site.cluster.time.nowMs;
     await disaster.approach();
     const salesStop = new SalesStop(site.cluster, story);
-    buyers.onOrder = this.#isHeld ? undefined : (run, askedMs) => salesStop.check(run, askedMs);
+    buyers.onOrder = (run, askedMs) => salesStop.check(run, askedMs);
     newCluster.onReplace = () => salesStop.beginRestore();
     const lostQuorum = new LostQuorum(site, this.#ledger, salesStop, story, random.fork(), this.#folder);
     if (way === 'images') {

@@ -1,15 +1,10 @@
-/**
- * A rolling upgrade from the last cluster level (feature version) that stores plain keys in hash buckets. Once every node is
- * upgraded, the level rises and the leader migrates the keys, while the other faults continue.
- */
-import { LEVEL_OF, VERSIONS, type Versions } from '../../../src/proto/versions.js';
-import { PLAIN_GROUP } from '../../../src/shard/descriptor.js';
-import type { Cluster } from '../cluster.js';
+/** A rolling upgrade from the level of the previous release. Once every node is upgraded, the level rises while the other faults continue. */
+import { VERSIONS, type Versions } from '../../../src/proto/versions.js';
 import type { SimNode } from '../sim-node.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO, shuffled, untilIt } from './fault.js';
 
 /** What the nodes of a seed with an upgrade start with. */
-export const OLD_VERSIONS: Versions = { ...VERSIONS, level: LEVEL_OF.keyRanges - 1 };
+export const OLD_VERSIONS: Versions = { ...VERSIONS, level: VERSIONS.level - 1 };
 
 const DOWN_MS_MAX = 600;
 
@@ -48,14 +43,4 @@ function restart(node: SimNode, { keeper, random }: FaultContext): boolean {
     keeper.startIn(node, downMs);
   }
   return true;
-}
-
-/** @returns a replica that still has hash buckets although its node knows the new level; undefined when there is none */
-export function unmigrated(cluster: Cluster): string | undefined {
-  for (const { id, node } of cluster.live()) {
-    if (node === undefined || node.core.view.level < LEVEL_OF.keyRanges) continue;
-    if (node.core.registry.tickets(PLAIN_GROUP)?.replica.machine.canSplitKeys === false)
-      return `the plain keys on ${id} are not migrated`;
-  }
-  return undefined;
 }

@@ -21,6 +21,7 @@ const SEEDS_AT_ONCE = {
   lookup: 8,
   years: 1,
   repeats: 4,
+  floor: 8,
 } as const;
 
 /** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */

@@ -3,6 +3,7 @@
  * (see catalogue.ts), the first seed, the number of seeds, the kinds of fault (`all`, or a list that may be empty), and the kind of cluster.
  */
 import { drawSchedule, simulateCore } from '../core/core-simulation.js';
+import { simulateFloor } from '../floor/floor.js';
 import { simulateAdvice } from '../lasting/advice.js';
 import { simulateLasting } from '../lasting/lasting.js';
 import { simulateOverload } from '../overload/overload.js';
@@ -51,6 +52,7 @@ async function run(seed: number): Promise<{ readonly failure: Failure | undefine
   if (stage === 'overload') return await simulateOverload(seed);
   if (stage === 'reverts') return await simulateRevert(seed);
   if (stage === 'repeats') return await simulateRepeats(seed);
+  if (stage === 'floor') return await simulateFloor(seed);
   if (stage === 'advice') return await simulateAdvice(seed);
   if (stage === 'lasting') return await simulateLasting(seed);
   if (stage === 'target') return await simulateTarget(seed);

@@ -11,9 +11,6 @@
  */
 import type { Order, RailkvClient } from '../../../src/client/index.js';
 import { askStatus } from '../../../src/health/status.js';
-import { IDENTITY_FILE } from '../../../src/store/directory/identity.js';
-import { SlotFile } from '../../../src/store/log/slot-file.js';
-import { MemoryDisk } from '../../../src/store/memory/memory-disk.js';
 import type { Cluster, SimNode } from '../cluster.js';
 import { shuffled } from '../faults/fault.js';
 import { Scene, type SceneResult } from '../scene.js';
@@ -94,23 +91,7 @@ class RevertScene extends Scene {
     await cluster.run(random.between(0, 1_500));
     const nodes = random.chance(0.4) ? cluster.nodes : [random.pick(cluster.nodes)];
     for (const node of nodes) await this.#stop(node);
-    for (const node of nodes) {
-      if (random.chance(0.2)) await this.#forgetEnds(node);
-      await cluster.finish(node.start());
-    }
-  }
-
-  /** A start of release 0.6 drops the ends of the directory's boots. */
-  async #forgetEnds(node: SimNode): Promise<void> {
-    const disk = new MemoryDisk();
-    disk.restore(node.disk.image());
-    const file = await SlotFile.open(disk, IDENTITY_FILE);
-    const { starts: _starts, ...kept } = JSON.parse(Buffer.from(file.payload).toString()) as {
-      starts: unknown;
-    };
-    await file.write(Buffer.from(JSON.stringify(kept)));
-    node.disk.restore(disk.image());
-    this.happened('a node was downgraded and upgraded');
+    for (const node of nodes) await cluster.finish(node.start());
   }
 
   async #stop(node: SimNode): Promise<void> {

@@ -13,7 +13,6 @@ import type { RunKey } from '../../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import { isServiceKey } from '../../../src/proto/keys.js';
 import { TTL_MS_MIN } from '../../../src/proto/kv-txn.js';
-import { LEVEL_OF } from '../../../src/proto/versions.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { TAGS_PREFIX } from './key-users.js';
@@ -146,8 +145,7 @@ export class FeedConsumers {
     });
     await this.#eventually('FeedIsComplete', () => this.#keyDifference(client));
     for (const run of this.#runs.values())
-      if (!this.#isUpgradeBlocked())
-        await this.#eventually('FeedIsComplete', () => this.#orderDifference(client, run));
+      await this.#eventually('FeedIsComplete', () => this.#orderDifference(client, run));
     this.done = true;
     for (const stop of this.#subscriptions) stop.abort();
   }
@@ -161,22 +159,12 @@ export class FeedConsumers {
         if (found === undefined) return;
         endMs ??= world.nowMs + SETTLES_WITHIN_MS;
         if (world.nowMs <= endMs) continue;
-        if (this.#isUpgradeBlocked()) return;
         world.fail(property, found);
       } catch (error) {
         if (!(error instanceof RailkvError)) throw error;
         if (error.reason === 'RUN_RETIRED') return;
       }
     }
-  }
-
-  /** A machine that was lost during the upgrade keeps the cluster below the feed's level until an operator removes it. */
-  #isUpgradeBlocked(): boolean {
-    const { nodes } = this.world;
-    return (
-      nodes.some(({ lost }) => lost) &&
-      nodes.every((node) => !node.up || node.running!.core.view.level < LEVEL_OF.revisions)
-    );
   }
 
   async #keyDifference(client: RailkvClient): Promise<string | undefined> {

@@ -225,11 +225,6 @@ class Booking {
 
   // --- the payment service ---
 
-  /** Like the real service, retries at a leader that has not yet learned the cluster level at which the link was made. */
-  #settle(call: () => Promise<Order>): Promise<Order | undefined> {
-    return untilCertain(this.world, call, 'VERSION_TOO_OLD');
-  }
-
   #read(reference: string): Promise<Order | undefined> {
     return untilCertain(this.world, () =>
       this.client.tickets.order(reference, { ...OPTIONS, read: 'linearizable' }),
@@ -270,7 +265,7 @@ class Booking {
   ): Promise<void> {
     const transfer = { to, passengers: [this.name], amount: share, refund, untilMs, departureMs };
     for (let copies = this.random.between(1, 2); copies > 0; copies -= 1)
-      await this.#settle(() => this.client.ledger.transfer(reference, transfer, OPTIONS));
+      await untilCertain(this.world, () => this.client.ledger.transfer(reference, transfer, OPTIONS));
   }
 
   /** Carries the primary's decision to a secondary, unless the primary is still undecided. */
@@ -288,6 +283,6 @@ class Booking {
   }
 
   async #linked(reference: string, link: OrderLink): Promise<void> {
-    await this.#settle(() => this.client.ledger.linked(reference, link, OPTIONS));
+    await untilCertain(this.world, () => this.client.ledger.linked(reference, link, OPTIONS));
   }
 }

@@ -30,21 +30,15 @@ export async function attempt<T>(call: Promise<T>): Promise<T | undefined> {
 
 /**
  * Retries a call until its outcome is certain.
- * @param alsoRetry the reason of a rejection that is retried too
  * @returns undefined if the call was rejected
  */
-export async function untilCertain<T>(
-  world: World,
-  call: () => Promise<T>,
-  alsoRetry?: RailkvError['reason'],
-): Promise<T | undefined> {
+export async function untilCertain<T>(world: World, call: () => Promise<T>): Promise<T | undefined> {
   for (;;) {
     try {
       return await call();
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      if (error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED' && error.reason !== alsoRetry)
-        return undefined;
+      if (error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED') return undefined;
       await pause(world, 200);
     }
   }
