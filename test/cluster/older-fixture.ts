@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { restoreKey } from '../../src/rules/cluster/restore-record.js';
-import { eventually } from '../eventually.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
 import { projectRoot } from './project-root.js';
@@ -102,12 +101,12 @@ export class OlderFixture {
     execFileSync('tar', ['-xzf', join(folderOf(commit), 'files.tar.gz'), '-C', this.directory, ...names]);
   }
 
-  /** Resumes the sale of a restored cluster. That is repeated, because the level of an old snapshot must rise first. */
+  /** Starts the nodes, and resumes the sale of a restored cluster. */
   async serve(): Promise<void> {
     this.cluster.startAll();
     await this.cluster.ready();
     if (existsSync(join(this.directory, 'data/.restored')))
-      await eventually('the sale to resume', () => this.done('payments resume-sales --reason restored'));
+      await this.done('payments resume-sales --reason restored');
   }
 
   /** A ready node may not have applied the end of its lines' logs yet, and a read at the level `session` does not wait for that. */

@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { VERSIONS } from '../../src/proto/versions.js';
+import { FLOOR_LEVEL, VERSIONS } from '../../src/proto/versions.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
 import { projectRoot } from './project-root.js';
@@ -14,7 +14,7 @@ const POLL = { timeout: START_MS_MAX, interval: 250 };
 
 afterEach(useRealClock);
 
-async function expectWhole(old: OlderFixture, script: Script, level: number): Promise<void> {
+async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
   const status = async (): Promise<unknown> => (await old.run('status')).json;
   // Any replica may respond to a read.
   const read = (): Promise<void> => old.replay(script.reads, [...PASSING, 'nodeId']);
@@ -22,7 +22,7 @@ async function expectWhole(old: OlderFixture, script: Script, level: number): Pr
   await old.serve();
   await expect.poll(status, POLL).toMatchObject({ levelHeld: true, nodes });
   await read();
-  expect(await status()).toMatchObject({ level });
+  expect(await status()).toMatchObject({ level: FLOOR_LEVEL });
   await old.done('level release');
   await expect.poll(status, POLL).toMatchObject({ level: VERSIONS.level, levelHeld: false });
   await read();
@@ -35,33 +35,28 @@ async function expectWhole(old: OlderFixture, script: Script, level: number): Pr
   await old.stopAndAudit();
 }
 
-describe.each([
-  ['ba68ff37', 28],
-  ['a74bfaa5', 29],
-  ['193552e1', 30],
-  ['b520e9d8', 31],
-])('of commit %s', (commit, level) => {
+describe.each(['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8'])('of commit %s', (commit) => {
   const script = scriptOf(commit) as Script;
   beforeEach(() => setClock(script.endedMs));
 
-  it('the directories of killed nodes open with all their data, and keep the level until it is released', async () => {
-    await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script, level);
+  it('the directories of killed nodes open with all their data, and stay at the floor until the level is released', async () => {
+    await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script);
   });
 
   it('a snapshot is restored with all its data and the hold', async () => {
     const old = await OlderFixture.unpack(commit, 'snapshot');
     await old.restoreSnapshot();
-    await expectWhole(old, script, level);
+    await expectWhole(old, script);
   });
 
   it('a continuous backup is restored with the changes that followed its base', async () => {
     const old = await OlderFixture.unpack(commit, 'backup', 'keys');
     await old.done('backup restore --target ./backup --key-from ./keys/backup.key --config cluster.yaml');
-    await expectWhole(old, script, level);
+    await expectWhole(old, script);
   });
 });
 
-it('an import adds translations to the trains of 0.7 once the level allows it, and changes no run or order', async () => {
+it('an import adds translations to the trains of 0.7, and changes no run or order', async () => {
   const script = scriptOf('a74bfaa5') as Script;
   setClock(script.endedMs);
   const old = await OlderFixture.unpack('a74bfaa5', 'snapshot');
@@ -72,22 +67,15 @@ it('an import adds translations to the trains of 0.7 once the level allows it, a
   );
   await old.restoreSnapshot();
   await old.serve();
-  const importAndShow = async (): Promise<string> => {
-    expect(
-      await old.done('timetable import feed --from 2090-05-01 --days 1 --layout layout.yaml --amend --yes'),
-    ).toMatchObject({ published: 0, amend: { changes: [] } });
-    await old.replay(script.reads, [...PASSING, 'nodeId']);
+  const show = async (): Promise<string> => {
     const options = { cwd: old.directory, env: { RAILKV_CLUSTER: old.cluster.seeds.join() } };
     return (await railkvInProcess(['order', 'jinghu/G1/2090-05-01/party'], options)).out;
   };
-  await expect
-    .poll(async () => (await old.run('status')).json, POLL)
-    .toMatchObject({ level: 29, levelHeld: true });
-  expect(await importAndShow()).toContain('京沪 to Shanghai Hongqiao');
-  await old.done('level release');
-  await expect
-    .poll(async () => (await old.run('status')).json, POLL)
-    .toMatchObject({ level: VERSIONS.level });
-  expect(await importAndShow()).toContain('Beijing-Shanghai line to Shanghai Hongqiao');
+  expect(await show()).toContain('京沪 to 上海虹桥');
+  expect(
+    await old.done('timetable import feed --from 2090-05-01 --days 1 --layout layout.yaml --amend --yes'),
+  ).toMatchObject({ published: 0, amend: { changes: [] } });
+  await old.replay(script.reads, [...PASSING, 'nodeId']);
+  expect(await show()).toContain('Beijing-Shanghai line to Shanghai Hongqiao');
   await old.stopAndAudit();
 });

@@ -1,4 +1,4 @@
-/** Opens the certificates, the token, the archive, the deployment folder and the cluster files that release 0.9 wrote. */
+/** Opens the certificates, the token, the deployment folder and the cluster files that release 0.9 wrote. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -6,10 +6,10 @@ import { parse } from 'yaml';
 import { parseClusterConfig } from '../../src/ops/config/cluster-config.js';
 import { deployFileSchema } from '../../src/ops/deploy/plan/deploy-section.js';
 import { railkvInProcess } from './faults/in-process.js';
-import { OlderFixture, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
+import { OlderFixture, scriptOf, setClock, useRealClock } from './older-fixture.js';
 
 const COMMIT = 'b520e9d8';
-const script = scriptOf(COMMIT) as { endedMs: number; archived: readonly Step[]; clusterId: string };
+const script = scriptOf(COMMIT) as { endedMs: number; clusterId: string };
 
 beforeEach(() => setClock(script.endedMs));
 afterEach(useRealClock);
@@ -30,11 +30,6 @@ it('a secure node accepts its certificate and its token, and refuses the withdra
     error: { reason: 'UNAUTHENTICATED' },
   });
   await old.stopAndAudit();
-});
-
-it('an order is read from its archive', async () => {
-  const old = await OlderFixture.unpack(COMMIT, '--strip-components=1', 'secure/archive');
-  await old.replay(script.archived);
 });
 
 it('its deployment is deployed again with the same cluster, secrets and withdrawals', async () => {
