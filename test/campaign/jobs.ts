@@ -69,7 +69,7 @@ const GRPC = [
   'test/history/',
 ];
 
-/** The simulations with their minutes, 42 in all. The general one is two jobs, so that an interruption loses little. */
+/** The simulations with their minutes, 44 in all. The general one is two jobs, so that an interruption loses little. */
 const SIMULATIONS: readonly (readonly [
   name: string,
   flag: string,
@@ -85,6 +85,7 @@ const SIMULATIONS: readonly (readonly [
   ['advice', '--advice', 2, src('health/', 'shard/driver/')],
   ['disasters', '--disasters', 6, [...RECOVERY, ...PLACEMENT, ...src('health/')]],
   ['repeats', '--repeats', 2, src('store/tickets/', 'store/state/', 'client/delivery/')],
+  ['floor', '--floor', 2, [...src('server/host/floor/', 'server/host/peers/', 'shard/'), ...STORAGE]],
   ['overload', '--overload', 1, src('edge/admission/')],
 ];
 
@@ -178,6 +179,12 @@ export function jobsOf(commit: string, options: JobOptions): Job[] {
     ...DEMOS.map(([name, args, paths]) => scene(`demo/${name}`, args, paths)),
     scene('upgrade', `upgrade --from ${olderPath}`, FORMATS, needsOlder),
     scene('downgrade', `downgrade --from ${olderPath}`, FORMATS, needsOlder),
+    scene(
+      'held-too-low',
+      `held-too-low --from ${olderPath}`,
+      src('server/host/floor/', 'server/host/peers/'),
+      needsOlder,
+    ),
     job(
       'hosts',
       `node dist/test/hosts/main.js --older ${olderPath}`,

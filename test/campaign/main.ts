@@ -65,7 +65,7 @@ const program = developmentCommand('npm run campaign --')
   .option('--benchmarks', 'run the benchmarks instead of the checks, as npm run benchmarks does')
   .option(
     '--older <checkout>',
-    'the built previous release, which upgrade, downgrade and hosts need',
+    'the built previous release, which the upgrade scenes and hosts need',
     builtCheckout,
   )
   .option('--feed <path>', 'a national GTFS feed for the benchmarks (default: a generated one)')

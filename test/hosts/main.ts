@@ -47,7 +47,10 @@ const command = developmentCommand('npm run hosts --')
     'Deploy railkv on test hosts by docs/deploy.md, then break their network and run the procedures during a sale. It needs root.',
   )
   .argument('[cases...]', 'the cases to run after deploy, always in the order below (default: all)')
-  .option('--older <checkout>', 'a built checkout of an older release, for older-clients and upgrade-older')
+  .option(
+    '--older <checkout>',
+    'a built checkout of the previous release, for older-clients and upgrade-older',
+  )
   .option(
     '--systemd <root>',
     'boot the hosts from this root file system, and run only the cases for a real systemd',

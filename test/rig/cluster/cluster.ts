@@ -58,6 +58,7 @@ export interface ClusterPlan {
   /** Messages go through a NATS server. */
   readonly queue?: boolean;
   readonly beforeInit?: ClusterOptions['beforeInit'];
+  readonly made?: ClusterOptions['made'];
 }
 
 type Placed = ClusterPlan & { readonly directory: string };
@@ -84,7 +85,7 @@ function unsyncedBuild(directory: string): string {
 }
 
 function createNodes(plan: Placed): Promise<NodeProcesses> {
-  const { directory, cache, beforeInit, zones, nodes = 3 } = plan;
+  const { directory, cache, beforeInit, made, zones, nodes = 3 } = plan;
   const certificates = plan.secure ? certificatesFor(directory, nodes, () => '127.0.0.1') : undefined;
   const recording = plan.recordsSyncs && {
     LD_PRELOAD: buildRecorder(directory),
@@ -101,6 +102,7 @@ function createNodes(plan: Placed): Promise<NodeProcesses> {
     ...(certificates && { security: certificates.section }),
     ...(zones && { labels: (at: number) => ({ zone: 'abcdefg'[at % zones]!, host: `h${at + 1}` }) }),
     ...(beforeInit && { beforeInit }),
+    ...(made && { made }),
   });
 }
 

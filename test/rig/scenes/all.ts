@@ -17,6 +17,7 @@ import { SNAPSHOT } from './snapshot.js';
 import { SPLIT } from './split.js';
 import { STORM } from './storm/storm.js';
 import { DOWNGRADE } from './upgrade/downgrade.js';
+import { BELOW_THE_FLOOR } from './upgrade/one-stop.js';
 import { UPGRADE } from './upgrade/upgrade.js';
 import { RECOVERED_DOWNGRADE } from './upgrade/way-back.js';
 import { WALK } from './walk.js';
@@ -46,6 +47,7 @@ export const SCENES: readonly Scene[] = [
   UPGRADE,
   DOWNGRADE,
   RECOVERED_DOWNGRADE,
+  ...BELOW_THE_FLOOR,
   ...MEASUREMENTS,
 ];
 

@@ -6,6 +6,7 @@ const PREFIX = 'key/';
 /** Long enough for all retries during a restart. The cluster also stores a request id for this long, which is near its maximum. */
 const CALL = { timeoutMs: 13 * 60_000 };
 const READ = { read: 'linearizable', timeoutMs: 60_000 } as const;
+const KEYS_MIN = 100;
 const WRITERS = 8;
 const SEED_CONCURRENCY = 256;
 const WRITER_PAUSE_MS = 20;
@@ -30,10 +31,15 @@ export class KeyWriters {
   #turns = 0;
   writes = 0;
 
+  readonly keys: number;
+
+  /** @param kv It may be replaced while no writer runs. */
   constructor(
-    private readonly kv: RailkvClient['kv'],
-    private readonly keys: number,
-  ) {}
+    public kv: RailkvClient['kv'],
+    keys = 20_000,
+  ) {
+    this.keys = Math.max(KEYS_MIN, keys);
+  }
 
   /** Writes every key, and counters that are spread between them. */
   async seed(): Promise<void> {

@@ -130,19 +130,7 @@ export class RunHistory {
     await old.tickets.amend({ run, baseVersion, reason: 'Correction', stops: model.stops });
     await this.#untilSettled(detail, () => true);
     const { directory } = cluster.options;
-    // Release 0.9 does not have the option.
-    const intent = cluster.nodes.railkv('archive', '--help').includes('--single-copy')
-      ? ['--single-copy']
-      : [];
-    cluster.nodes.railkv(
-      'archive',
-      'archive',
-      ...intent,
-      '--keep',
-      '2d',
-      '--cluster',
-      cluster.nodes.seeds.join(),
-    );
+    cluster.nodes.railkv('archive', 'archive', '--keep', '2d', '--cluster', cluster.nodes.seeds.join());
     const read = async () => {
       const files = await findArchived(join(directory, 'archive'), { ...run, orderId: ARCHIVED_BUYER });
       const { accounts } = await readLedgerFile(join(directory, 'bank'));

@@ -1,10 +1,10 @@
 /**
- * Upgrades a cluster of an older build node by node while it sells, splits its plain keys, and then upgrades the services. The bank and
+ * Upgrades a cluster of the previous release node by node while it sells, splits its plain keys, and then upgrades the services. The bank and
  * the SDK of all clients stay those of the older build.
  */
 import type { RailkvClient } from '../../../../src/client/index.js';
 import { inRange, plainKey } from '../../../../src/proto/keys.js';
-import { LEVEL_OF, VERSIONS } from '../../../../src/proto/versions.js';
+import { FLOOR_LEVEL, VERSIONS } from '../../../../src/proto/versions.js';
 import { mainOf } from '../../../cluster/node-processes.js';
 import { auditBuyers } from '../../checks/buyer-lists.js';
 import { auditOrders } from '../../checks/orders.js';
@@ -19,13 +19,11 @@ import { KeyWriters, keyAt } from './key-writers.js';
 import { connectOld, olderCluster } from './older-cluster.js';
 import { RunHistory } from './run-history.js';
 
-const KEYS_MIN = 100;
-
 const secondsSince = (startMs: number): string => `${((Date.now() - startMs) / 1_000).toFixed(1)} s`;
 
 export const UPGRADE: Scene = {
   name: 'upgrade',
-  summary: 'the nodes and services of --from (0.2 or later) are upgraded one by one during paid sales',
+  summary: 'the nodes and services of --from (0.9) are upgraded one by one during paid sales',
   cluster: olderCluster({ days: 2 }),
   steps: [
     async (stage) => new Upgrade(stage, await connectOld(stage), await stage.cluster.journeys()).play(),
@@ -35,13 +33,8 @@ export const UPGRADE: Scene = {
 
 class Upgrade {
   readonly #cli: OperatorCli;
-  readonly #keyCount: number;
   readonly #keys: KeyWriters;
-  /** Undefined if the older build has no amendments, archive and waiting rooms. */
-  #history: RunHistory | undefined;
-  /** Undefined if the older build is from before release 0.4. */
-  #shapes: GroupShapes | undefined;
-  #oldLevel = 0;
+  #history!: RunHistory;
 
   /**
    * @param old a client of the older SDK
@@ -53,26 +46,23 @@ class Upgrade {
     private readonly journeys: readonly Journey[],
   ) {
     this.#cli = stage.cluster.cli;
-    this.#keyCount = Math.max(KEYS_MIN, stage.options.keys ?? 20_000);
-    this.#keys = new KeyWriters(old.kv, this.#keyCount);
+    this.#keys = new KeyWriters(old.kv, stage.options.keys);
   }
 
   async play(): Promise<void> {
     const { stage } = this;
     const { level } = await this.#cli.status();
-    this.#oldLevel = level;
+    if (level < FLOOR_LEVEL)
+      throw new Error(`${stage.options.from} has level ${level}: run the scene one-stop`);
     stage.say(`3 nodes and 2 service processes of ${stage.options.from}, at level ${level}`);
     await Promise.all([this.#keys.seed(), stage.serve(await this.#sale('before'))]);
-    if (level >= LEVEL_OF.rooms)
-      this.#history = await RunHistory.write(stage.cluster, this.old, this.journeys);
+    this.#history = await RunHistory.write(stage.cluster, this.old, this.journeys);
     await this.#check('before the upgrade');
-    if (level >= LEVEL_OF.leaderZones) {
-      this.#shapes = await writeShapes(stage.cluster.nodes, this.old, this.journeys[0]!.trip.run.line);
-      stage.say(
-        `group ${this.#shapes.learning} has a learner, group 1 has 4 voters and an ack quorum of 3, and ${this.#shapes.moves.length} moves wait for ${ARRIVING}`,
-      );
-    }
-    await this.#whileSelling('during', () => this.#upgradeNodes());
+    const shapes = await writeShapes(stage.cluster.nodes, this.old, this.journeys[0]!.trip.run.line);
+    stage.say(
+      `group ${shapes.learning} has a learner, group 1 has 4 voters and an ack quorum of 3, and ${shapes.moves.length} moves wait for ${ARRIVING}`,
+    );
+    await this.#whileSelling('during', () => this.#upgradeNodes().then(() => this.#checkShapes(shapes)));
     await this.#check('after the upgrade of the nodes');
     await this.#whileSelling('split', () => this.#splitKeys());
     await this.#check('after the splits');
@@ -80,7 +70,7 @@ class Upgrade {
     await this.#whileSelling('then', async () => {});
     await settle(stage);
     await this.#check('after the upgrade of the services');
-    await auditOrders(stage, { archived: this.#history === undefined ? [] : [this.#history.archived] });
+    await auditOrders(stage, { archived: [this.#history.archived] });
   }
 
   #sale(name: string) {
@@ -117,27 +107,20 @@ class Upgrade {
         ),
       );
       this.stage.say(`upgraded ${id} in ${secondsSince(startMs)}, with ${inFlight} passengers in flight`);
-      await this.#history?.changeTrain();
+      await this.#history.changeTrain();
     }
     const startMs = Date.now();
-    await this.#cli.until(
-      'the level has risen and the plain keys are migrated',
-      ({ level, migratingGroups }) => level === VERSIONS.level && migratingGroups.length === 0,
-    );
-    this.stage.say(`level ${VERSIONS.level}, and the plain keys migrated, ${secondsSince(startMs)} later`);
-    if (this.#shapes !== undefined) await this.#checkShapes(this.#shapes);
+    await this.#cli.until('the level has risen', ({ level }) => level === VERSIONS.level);
+    this.stage.say(`level ${VERSIONS.level}, ${secondsSince(startMs)} later`);
   }
 
   async #checkShapes(shapes: GroupShapes): Promise<void> {
     const { nodes, railkv: client } = this.stage.cluster;
     await this.#cli.until(`${LEAVING} is removed`, () => !nodes.running.has(LEAVING));
-    const hasRecordedPurpose = this.#oldLevel >= LEVEL_OF.intents;
-    const wrong = await checkShapes(client, shapes, hasRecordedPurpose);
+    const wrong = await checkShapes(client, shapes, true);
     const { out } = await this.#cli.run('status');
-    const note = out.split('\n').find((line) => line.includes('learner'));
-    if ((note === undefined) !== hasRecordedPurpose)
-      wrong.push(`railkv status must note exactly the learners without a recorded purpose:\n${out}`);
-    if (note !== undefined) this.stage.say(`railkv status: ${note.trim()}`);
+    if (out.includes('learner'))
+      wrong.push(`railkv status notes a learner that has a recorded purpose:\n${out}`);
     this.stage.say(
       `the learner, the ack quorum and the moves: ${wrong.length === 0 ? 'all are kept' : wrong.join('; ')}`,
     );
@@ -159,7 +142,7 @@ class Upgrade {
   /** Splits the plain keys. The split keys inside `railkv/` have existing buyers on both sides, and lie among the active buyers. */
   async #splitKeys(): Promise<void> {
     const cuts = [
-      keyAt(Math.floor(this.#keyCount / 2)),
+      keyAt(Math.floor(this.#keys.keys / 2)),
       'railkv/contact/during-5',
       'railkv/orders/before-5',
       'railkv/orders/split-5',
@@ -194,7 +177,7 @@ class Upgrade {
   async #check(when: string): Promise<void> {
     const { stage } = this;
     const [keys] = await Promise.all([this.#keys.check(), auditBuyers(stage, this.old)]);
-    const checks = [keys, ...(this.#history === undefined ? [] : [await this.#history.check()])];
+    const checks = [keys, await this.#history.check()];
     stage.report(checks.flatMap(({ wrong }) => wrong));
     const summary = checks.map((each) => each.summary).join('; ');
     stage.check(
