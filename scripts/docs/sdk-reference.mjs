@@ -2,14 +2,91 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Application } from 'typedoc';
+import { Application, ReflectionGroup, ReflectionKind } from 'typedoc';
 
 const INTRODUCTION = `# SDK reference
 
 This page lists everything that \`railkv/client\` exports. Start with [\`connect\`](#connect), which returns a
 [\`RailkvClient\`](#railkvclient). [The SDK guide](../client.md) has examples, and [errors.md](../errors.md) explains each error reason.
 
+| part | use it to |
+|---|---|
+| [Application calls](#application-calls), and [their types](#application-types) | search, sell and refund, serve staff, and use plain keys |
+| [Operator calls](#operator-calls), and [their types](#operator-types) | publish and change trains, manage waiting rooms, repair payments, and run the cluster |
+
+A client has further methods at run time, which only railkv's own processes call. They have no exported types, and any release may change them.
+
 `;
+
+const APPLICATION_APIS = [
+  'TicketsApi',
+  'OrdersApi',
+  'ItinerariesApi',
+  'RoomsApi',
+  'KvApi',
+  'StaffApi',
+  'LedgerApi',
+];
+const OPERATOR_APIS = [
+  'TicketsOperatorApi',
+  'RoomsOperatorApi',
+  'PaymentsApi',
+  'MessagesApi',
+  'ClusterApi',
+  'OperationsApi',
+];
+/** The public types to which no signature refers, mostly because TypeDoc writes them out there. */
+const UNNAMED_TYPES = {
+  Application: ['HoldRequest', 'OrderState', 'Reason', 'TracedCall'],
+  Operator: ['NodeInfo', 'PlacementOperator', 'SalesMode'],
+};
+
+/** Groups the exports. A type belongs to the first tier whose calls refer to it. */
+function arrangeInTiers(app, project) {
+  const named = (names) => names.map((name) => project.getChildByName(name));
+  // An operator's calls are listed only in their own interface.
+  for (const api of named(APPLICATION_APIS)) {
+    api.children = api.children.filter(({ inheritedFrom }) => !inheritedFrom);
+    for (const group of api.groups)
+      group.children = group.children.filter((call) => api.children.includes(call));
+  }
+
+  const referencesIn = (json) =>
+    typeof json !== 'object' || json === null
+      ? []
+      : [
+          ...(json.type === 'reference' && typeof json.target === 'number' ? [json.target] : []),
+          ...Object.values(json).flatMap(referencesIn),
+        ];
+  const exported = app.serializer.projectToObject(project, process.cwd()).children;
+  const references = new Map(exported.map(({ extendedBy: _, ...each }) => [each.id, referencesIn(each)]));
+  const isValue = (each) =>
+    each.kindOf(ReflectionKind.Function | ReflectionKind.Class | ReflectionKind.Variable);
+  const tiers = {
+    Application: new Set([
+      ...named(['connect', 'RailkvClient', ...APPLICATION_APIS]),
+      ...project.children.filter(isValue),
+    ]),
+    Operator: new Set(named(OPERATOR_APIS)),
+  };
+  const left = new Set(
+    project.children.filter((each) => Object.values(tiers).every((calls) => !calls.has(each))),
+  );
+  const group = (title, children) => Object.assign(new ReflectionGroup(title, project), { children });
+  project.groups = Object.entries(tiers).flatMap(([tier, calls]) => {
+    const reached = new Set([...calls, ...named(UNNAMED_TYPES[tier])]);
+    for (const { id } of reached)
+      for (const each of left) if (references.get(id).includes(each.id)) reached.add(each);
+    const types = [...reached]
+      .filter((each) => left.delete(each))
+      .sort((a, b) => a.name.localeCompare(b.name, 'en'));
+    return [group(`${tier} calls`, [...calls]), group(`${tier} types`, types)];
+  });
+  if (left.size > 0)
+    throw new Error(
+      `no public call uses the types ${[...left].map(({ name }) => name).join(', ')}: mark them as @internal`,
+    );
+}
 
 /** Completes the list of reasons of each call that has one. */
 const withCommonReasons = (page) =>
@@ -23,7 +100,7 @@ export async function sdkReference(root) {
   try {
     const app = await Application.bootstrapWithPlugins({
       plugin: ['typedoc-plugin-markdown'],
-      entryPoints: [join(root, 'src/client/index.ts')],
+      entryPoints: [join(root, 'dist/src/client/index.d.ts')],
       tsconfig: join(root, 'scripts/docs/tsconfig.json'),
       out,
       logLevel: 'Warn',
@@ -32,7 +109,6 @@ export async function sdkReference(root) {
       excludeExternals: true,
       validation: { notExported: false },
       readme: 'none',
-      groupOrder: ['Functions', 'Classes', 'Interfaces', 'Type Aliases', '*'],
       router: 'module',
       hidePageHeader: true,
       hidePageTitle: true,
@@ -45,7 +121,10 @@ export async function sdkReference(root) {
       tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
     });
     const project = await app.convert();
-    if (project !== undefined) await app.generateOutputs(project);
+    if (project !== undefined) {
+      arrangeInTiers(app, project);
+      await app.generateOutputs(project);
+    }
     if (project === undefined || app.logger.hasErrors())
       throw new Error('TypeDoc failed: see its errors above');
     return INTRODUCTION + withCommonReasons(readFileSync(join(out, 'README.md'), 'utf8'));

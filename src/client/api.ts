@@ -94,10 +94,7 @@ export interface RailkvClient {
   readonly orders: OrdersApi;
   /** Manages and joins waiting rooms, which admit buyers to a crowded sale in a fair order. */
   readonly rooms: RoomsApi;
-  /**
-   * Records payments and notifications on orders, and consumes their pending tasks (the outbox). It is meant for the order, payment
-   * and notification services.
-   */
+  /** Consumes the pending tasks of orders (the outbox), for a notification service of your own. */
   readonly ledger: LedgerApi;
   /** Lists and resends notifications, through the notification service. */
   readonly messages: MessagesApi;
@@ -118,8 +115,8 @@ export interface RailkvClient {
   close(): Promise<void>;
 }
 
-/** Searches and publishes trains, and sells tickets without a payment. A run is one train on one date of origin. */
-export interface TicketsApi {
+/** Searches trains, and sells tickets without a payment. A run is one train on one date of origin. */
+export interface TicketsApi extends TicketsOperatorApi {
   /**
    * Finds the trains between two stations on a date, on every line that serves both stations. A stale search that finds trains
    * may miss a line that another client has registered within the last 5 s.
@@ -169,16 +166,6 @@ export interface TicketsApi {
   ): Promise<Order>;
 
   /**
-   * Enters an order that a restore or a recovery has lost, from the railway's own records, and returns it in the state `sold`. It works
-   * while the sale is stopped, needs the role `operator`, and is written to the audit log. The order has no price, also on a line with fares.
-   *
-   * It is idempotent. If the cluster still has the order with the same journey, passengers and seats, the call returns it, and
-   * confirms it first if it is a hold.
-   * @throws RailkvError REQUEST_ID_REUSED if the id belongs to an order that differs or has ended, PERMISSION_DENIED, or the reasons of `buy`.
-   */
-  enterLost(lost: LostOrder & CallOptions & BuyerOption): Promise<Order>;
-
-  /**
    * Cancels a hold and releases its seats.
    * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED or LINKED_ORDER.
    */
@@ -222,18 +209,6 @@ export interface TicketsApi {
    * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
    */
   seats(trip: Trip, options?: ReadCallOptions): Promise<SeatMap>;
-
-  /**
-   * Takes free seats off general sale, or keeps them as a quota for passengers who board at one stop. `run` lists the blocks.
-   * @throws RailkvError BLOCK_EXISTS, SEAT_TAKEN, SEAT_NOT_FOUND, SOLD_OUT, CLASS_NOT_FOUND, RUN_NOT_FOUND, RUN_CHANGING or RUN_CANCELLED.
-   */
-  block(request: BlockRequest, options?: CommandOptions): Promise<Replayable>;
-
-  /**
-   * Puts the seats of a block on general sale. Tickets that were sold from a quota stay valid.
-   * @throws RailkvError BLOCK_NOT_FOUND or RUN_NOT_FOUND.
-   */
-  unblock(run: RunKey, name: string, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each
@@ -284,6 +259,31 @@ export interface TicketsApi {
     text: string,
     options?: CallOptions & { readonly limit?: number },
   ): Promise<readonly Station[]>;
+}
+
+/** The calls of `tickets` that publish, change and archive runs. */
+export interface TicketsOperatorApi {
+  /**
+   * Enters an order that a restore or a recovery has lost, from the railway's own records, and returns it in the state `sold`. It works
+   * while the sale is stopped, needs the role `operator`, and is written to the audit log. The order has no price, also on a line with fares.
+   *
+   * It is idempotent. If the cluster still has the order with the same journey, passengers and seats, the call returns it, and
+   * confirms it first if it is a hold.
+   * @throws RailkvError REQUEST_ID_REUSED if the id belongs to an order that differs or has ended, PERMISSION_DENIED, or the reasons of `buy`.
+   */
+  enterLost(lost: LostOrder & CallOptions & BuyerOption): Promise<Order>;
+
+  /**
+   * Takes free seats off general sale, or keeps them as a quota for passengers who board at one stop. `run` lists the blocks.
+   * @throws RailkvError BLOCK_EXISTS, SEAT_TAKEN, SEAT_NOT_FOUND, SOLD_OUT, CLASS_NOT_FOUND, RUN_NOT_FOUND, RUN_CHANGING or RUN_CANCELLED.
+   */
+  block(request: BlockRequest, options?: CommandOptions): Promise<Replayable>;
+
+  /**
+   * Puts the seats of a block on general sale. Tickets that were sold from a quota stay valid.
+   * @throws RailkvError BLOCK_NOT_FOUND or RUN_NOT_FOUND.
+   */
+  unblock(run: RunKey, name: string, options?: CommandOptions): Promise<Replayable>;
 
   /**
    * Returns example journeys, for a visitor who knows no station name. A journey is the first and last station of a train that
@@ -308,6 +308,7 @@ export interface TicketsApi {
   /**
    * Changes the cluster's record of which lines have fares, which `lines` returns. The order service keeps the record up to date. The
    * call is idempotent, and needs the role `service` or `operator`.
+   * @internal
    */
   recordFares(change: FareRecordChange, options?: CallOptions): Promise<void>;
 
@@ -460,6 +461,7 @@ export interface ClusterApi {
   /**
    * Streams every row of one replica as of one log index, so that an audit can compare replicas.
    * @param options.minIndex The call fails if the replica has not applied this index.
+   * @internal
    */
   scanReplica(
     node: string,
@@ -472,6 +474,7 @@ export interface ClusterApi {
    * @param options.confirmed Makes the export linearizable: it includes every write that was acknowledged before the call.
    * @param options.minIndex The least applied index of the export. Unlike `confirmed`, it does not wake an idle group.
    * @param options.urgent Keeps a busy node from slowing the export in favour of its requests.
+   * @internal
    */
   exportReplica(
     node: string,
@@ -483,10 +486,16 @@ export interface ClusterApi {
     },
   ): AsyncIterable<pb.SnapshotChunk>;
 
-  /** Returns the log positions of one node's replicas, and pins their logs. Backups use it. It is not retried. */
+  /**
+   * Returns the log positions of one node's replicas, and pins their logs. Backups use it. It is not retried.
+   * @internal
+   */
   mark(node: string, request: pb.MarkRequest.$Properties, options?: CallOptions): Promise<pb.MarkResponse>;
 
-  /** Returns raw log entries from one node. Backups use it. It is not retried. */
+  /**
+   * Returns raw log entries from one node. Backups use it. It is not retried.
+   * @internal
+   */
   readLog(
     node: string,
     request: pb.ReadLogRequest.$Properties,
@@ -497,12 +506,14 @@ export interface ClusterApi {
    * Carries out one node's part of a recovery from lost quorum.
    * @returns The number of replicas that were changed, not counting those that were already in the planned state.
    * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER or CHANGE_PENDING.
+   * @internal
    */
   recover(node: string, request: RecoveryRequest, options?: CallOptions): Promise<number>;
 
   /**
    * Sends a gateway's report to every node, for `railkv status`. It is not retried, because a gateway repeats it every few seconds.
    * @returns The number of nodes that have stored it.
+   * @internal
    */
   reportGateway(report: GatewayReport, options?: CallOptions): Promise<number>;
 
@@ -510,6 +521,7 @@ export interface ClusterApi {
    * Returns the list of withdrawn holders of each node that responds, in the format of withdrawn.txt. It needs no quorum, and is not
    * retried. The text is empty if `knownDigests` has the list's digest, or if the node runs release 0.9.
    * @throws RailkvError if no node responds.
+   * @internal
    */
   withdrawals(
     knownDigests?: readonly string[],
@@ -522,6 +534,7 @@ export interface ClusterApi {
    * @param node The group's leader.
    * @param loss The loss of a later recovery stays as it is. Unless `reconciled` is set, the loss is kept, and only the sale resumes.
    * @throws RailkvError NOT_LEADER, NO_LEADER, GROUP_NOT_FOUND or UNKNOWN.
+   * @internal
    */
   endLoss(
     node: string,

@@ -90,7 +90,10 @@ export interface Position {
   readonly index: number;
 }
 
-/** Options for a `ledger.hold` whose `requestId` the caller chose. */
+/**
+ * Options for a `ledger.hold` whose `requestId` the caller chose.
+ * @internal
+ */
 export interface HoldOptions {
   /**
    * Declares that no other attempt with this request id is in progress. The leader may then return SOLD_OUT from memory, without

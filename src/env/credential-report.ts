@@ -16,7 +16,7 @@ export interface CertificateInUse {
   readonly file: string;
   /** The earliest expiry in its chain, in milliseconds since the epoch. */
   readonly notAfterMs: number;
-  /** The start of the validity that ends at `notAfterMs`. It is absent if the process runs a release before 0.9. */
+  /** The start of the validity that ends at `notAfterMs`. */
   readonly notBeforeMs?: number;
   /** The subject of the CA that expires at that time. It is empty if the certificate itself expires first. */
   readonly limitedBy: string;

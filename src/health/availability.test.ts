@@ -298,7 +298,14 @@ describe('the service processes in status', () => {
   });
 
   it('need attention for a certificate that expires within 14 days', async () => {
-    const until = (days: number) => ({ certificateUntilMs: NOW_MS + days * DAY_MS });
+    const expiring = (notAfterMs: number) => ({
+      certificateUntilMs: notAfterMs,
+      credentials: {
+        certificates: [{ use: 'service', file: 'own.crt', notAfterMs, limitedBy: '' }],
+        findings: [],
+      },
+    });
+    const until = (days: number) => expiring(NOW_MS + days * DAY_MS);
     const { json, code, stdout } = await statusIn({ services: { 's1:1': until(3), 's2:1': until(30) } });
     expect(code).toBe(EXIT.attention);
     expect(json.problems).toMatchObject([{ kind: 'service-certificate', subject: 's1:1' }]);

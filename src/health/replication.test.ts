@@ -3,17 +3,15 @@ import { runWith } from '../cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../cli/testing/samples.js';
 import { EXIT } from '../proto/exit-codes.js';
 import { NODE_HEALTHS } from '../proto/placement-names.js';
-import { LEVEL_OF } from '../proto/versions.js';
 import { replicationOf } from './replication.js';
 
 interface Seen {
   readonly nodes?: number;
-  readonly level?: number;
   /** The replica that leads group 2, or 0. */
   readonly leader?: number;
 }
 
-async function status(replication: object, { nodes = 3, level = LEVEL_OF.intents, leader = 1 }: Seen = {}) {
+async function status(replication: object, { nodes = 3, leader = 1 }: Seen = {}) {
   const listed = sampleCluster.nodes.slice(0, nodes).map(({ nodeId }) => ({ node: { nodeId } }));
   const { code, stdout } = await runWith(['status', '-o', 'json'], {
     cluster: {
@@ -21,7 +19,7 @@ async function status(replication: object, { nodes = 3, level = LEVEL_OF.intents
       routes: () => Promise.resolve([]),
       nodeStatus: (node) => {
         const group = sampleGroup(2, Number(node.slice(1)) as 1 | 2 | 3, leader);
-        return Promise.resolve(sampleNode(node, [group], { clusterLevel: level }));
+        return Promise.resolve(sampleNode(node, [group]));
       },
     },
     tickets: sampleTimetable(),
@@ -49,13 +47,11 @@ describe('the replication in railkv status', () => {
     expect((await status(replication, { nodes: 2 })).next('single-replica')).toBeUndefined();
   });
 
-  it('notes a learner without a purpose, once the cluster can record one', async () => {
+  it('notes a learner without a purpose', async () => {
     const replication = { unexplainedLearners: [{ group: 2, nodeId: 'n4' }] };
     const noted = await status(replication);
     expect(noted.code).toBe(EXIT.ok);
     expect(noted.next('learner-unexplained')).toContain('railkv group add-replica 2 --node n4 --learner');
-    const older = await status(replication, { level: LEVEL_OF.intents - 1 });
-    expect(older.next('learner-unexplained')).toBeUndefined();
   });
 
   it('notes an ack quorum that stays above the recorded one, but not one that is being lowered', async () => {

@@ -6,7 +6,6 @@ const none = { holders: 0, latestMs: 0, checksum: 10 };
 const one = { holders: 1, latestMs: 1_000, checksum: 11 };
 const two = { holders: 2, latestMs: 2_000, checksum: 12 };
 const withoutAna = { holders: 1, latestMs: 2_000, checksum: 13 };
-const OLD = undefined;
 
 type List = typeof none | undefined;
 
@@ -15,12 +14,10 @@ const found = (nodes: List[], service: List, callerWithdrawals?: List): string[]
     nodes: nodes.map((withdrawn, at) => ({ node: { nodeId: `n${at + 1}` }, status: { withdrawn } })),
     services: [{ address: 's:1', status: { withdrawn: service } }],
     callerWithdrawals,
-  } as unknown as SalesView).map(
-    ({ subject, message }) => `${subject}${message.includes('too old') ? ' is old' : ''}`,
-  );
+  } as unknown as SalesView).map(({ subject }) => subject);
 
-it('finds nothing while nobody is withdrawn, also during an upgrade', () => {
-  expect(found([none, OLD], OLD, none)).toEqual([]);
+it('finds nothing while nobody is withdrawn', () => {
+  expect(found([none, none], none, none)).toEqual([]);
 });
 
 it('names the processes that lack the newest list, even if they are the majority', () => {
@@ -31,12 +28,8 @@ it('names the process from whose list a holder was removed', () => {
   expect(found([withoutAna, two, two], two)).toEqual(['n1']);
 });
 
-it('names a process that is too old to read a list', () => {
-  expect(found([one, OLD], one)).toEqual(['n2 is old']);
-});
-
 it('notices a list that has reached no process, and ignores an outdated list of the caller', () => {
-  expect(found([none, OLD], none, one)).toEqual(['n1', 'n2 is old', 's:1']);
+  expect(found([none, none], none, one)).toEqual(['n1', 'n2', 's:1']);
   expect(found([two, two], two, one)).toEqual([]);
 });
 

@@ -1,25 +1,24 @@
 /** The error metadata with which the SDK states why a connection failed, so that `railkv status` can choose a remedy. */
 import type { RailkvError } from './errors.js';
 
-/** The words with which an error of 0.8 or earlier names each fault. Such an error has no metadata for it. */
-const OLDER_TEXTS = {
+/** The words with which the message of an error names each fault. */
+const TEXTS = {
   connection_lost: 'the connection was lost',
   certificate_expired: 'its certificate has expired',
   certificate_mismatch: 'its certificate is not valid for this address',
 } as const;
 
-export type ConnectionFault = keyof typeof OLDER_TEXTS;
+export type ConnectionFault = keyof typeof TEXTS;
 
 export const faultMetadata = (...faults: (ConnectionFault | undefined)[]): Record<string, string> =>
   faults.some(Boolean) ? { connection_faults: faults.filter(Boolean).join() } : {};
 
-/** Reads the message only if the error states no faults, because an older process made it or its metadata was not passed on. */
+/** Reads the message only if the error states no faults, because an error that quotes another does not have its metadata. */
 const has =
   (fault: ConnectionFault) =>
   (error: Pick<RailkvError, 'message' | 'metadata'> | undefined): boolean =>
     error !== undefined &&
-    (error.metadata['connection_faults']?.split(',').includes(fault) ??
-      error.message.includes(OLDER_TEXTS[fault]));
+    (error.metadata['connection_faults']?.split(',').includes(fault) ?? error.message.includes(TEXTS[fault]));
 
 /** Whether a process accepted the connection and then closed it, as a full listener does. A stopped node refuses it instead. */
 export const wasRejectedByListener = has('connection_lost');

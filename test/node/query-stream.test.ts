@@ -18,7 +18,6 @@ afterEach(async () => {
 });
 
 interface Node {
-  readonly hasStream?: boolean;
   readonly limits?: Partial<Limits>;
   readonly release?: Promise<void>;
 }
@@ -27,7 +26,7 @@ interface Node {
  * Starts a fake node that numbers its `getRun` calls and returns the number as `planVersion`. Odd-numbered calls wait for
  * `release`.
  */
-async function open({ hasStream = true, limits, release = Promise.resolve() }: Node = {}) {
+async function open({ limits, release = Promise.resolve() }: Node = {}) {
   let asked = 0;
   const range = { start: new Uint8Array(0), end: new Uint8Array(0) };
   const [epoch, replicas] = [{ confVersion: 1, rangeVersion: 1 }, [{ replicaId: 1, nodeId: 'n1' }]];
@@ -38,7 +37,7 @@ async function open({ hasStream = true, limits, release = Promise.resolve() }: N
           asked += 1;
           const planVersion = asked;
           if (planVersion % 2 === 1) await release;
-          const asOf = { position: { group: 2, index: 7 }, nodeId: 'n1', queryStream: hasStream };
+          const asOf = { position: { group: 2, index: 7 }, nodeId: 'n1' };
           return TICKETS.getRun.responseSerialize({ run: run ?? null, planVersion, asOf });
         },
       },
@@ -82,13 +81,6 @@ it('queries of any kind share a stream once the node has announced support for i
   const value = await node.client.kv.get('票价', { read: 'stale' });
   expect(Buffer.from(value?.value ?? []).toString()).toBe('value of 票价');
   expect(node.server.ended.filter((ended) => ended === 'GetRun OK')).toHaveLength(51);
-});
-
-it('queries are unary calls to a node that has no query stream', async () => {
-  const node = await open({ hasStream: false });
-  await node.runs(10);
-  await node.runs(10);
-  expect(streams(node)).toBe(0);
 });
 
 it('queries are refused individually', async () => {

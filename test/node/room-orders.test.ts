@@ -138,9 +138,9 @@ describe('the order service', () => {
   const cancelOther = () =>
     cluster.finish(operator.tickets.cancel('jinghu/G1/2026-12-03/k2', { buyer: 'alice' }));
 
-  it('gives a released SDK a reason that it knows', async () => {
+  it('asks for a pass, whether or not the caller says that it knows rooms', async () => {
     await admit('alice');
-    expect(await outcome(a, 'bob', 'k1', { knowsRooms: false })).toBe('SALE_CLOSED');
+    expect(await outcome(a, 'bob', 'k1', { knowsRooms: false })).toBe('PASS_REQUIRED');
   });
 
   it('answers the retry of an order from before the room with that order', async () => {

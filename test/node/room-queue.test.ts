@@ -118,7 +118,7 @@ class Scene {
       buyer(name),
       name,
       { ...WANTED, departureDay: WANTED.run.date },
-      { pass: pass ?? '', knowsRooms: true },
+      { pass: pass ?? '' },
     );
     return this.finish(admitting).then(
       () => 'admitted',

@@ -16,7 +16,9 @@ export function parseListedReasons(page: string): Map<string, Set<string>> {
   const [ofEveryCall = '', ...ofSomeCalls] = introduction.split('\nA call ');
   const entries = new Map<string, string>();
   for (const [, area = '', type = ''] of properties.matchAll(/`(\w+)` \| \[`(\w+Api)`\]/g))
-    for (const entry of section(type).split('\n##### ').slice(1)) {
+    for (const entry of [type, type.replace('Api', 'OperatorApi')].flatMap((api) =>
+      section(api).split('\n##### ').slice(1),
+    )) {
       const name = /^(\w+)\(\)/.exec(entry)?.[1];
       const traits = [area, ...(/(Command|Order|Kv(Put|Txn))Options/.test(entry) ? ['requestId'] : [])];
       const common = ofSomeCalls.filter((rule) => traits.some((trait) => rule.includes(`\`${trait}\``)));

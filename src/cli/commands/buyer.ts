@@ -100,7 +100,7 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
     },
     {
       place: 'key index',
-      text: "the buyer's name for a day, in the records of the deletions and at first in the key of an empty order list; its beginning can stay as a boundary between keys or groups, and so can the whole name if it was erased below cluster level 31",
+      text: "the buyer's name for a day, in the records of the deletions and at first in the key of an empty order list; its beginning can stay as a boundary between keys or groups, and so can the whole name if an old release erased it",
     },
     {
       place: 'database files',

@@ -110,10 +110,17 @@ describe('the nodes in railkv status', () => {
   });
 
   it('show days left of certificates, and need attention two weeks before the end', async () => {
+    const expiring = (notAfterMs: number) => ({
+      certificateUntilMs: notAfterMs,
+      credentials: {
+        certificates: [{ use: 'client', file: 'own.crt', notAfterMs, limitedBy: '' }],
+        findings: [],
+      },
+    });
     const status = {
-      n1: { certificateUntilMs: NOW + 200 * DAY_MS },
-      n2: { certificateUntilMs: NOW + 13.5 * DAY_MS },
-      n3: { certificateUntilMs: NOW - DAY_MS / 2 },
+      n1: expiring(NOW + 200 * DAY_MS),
+      n2: expiring(NOW + 13.5 * DAY_MS),
+      n3: expiring(NOW - DAY_MS / 2),
     };
     const ran = await runWith(['status'], clusterOf({ nodes: {}, status }));
     expect(ran.code).toBe(EXIT.attention);

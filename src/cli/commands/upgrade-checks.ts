@@ -192,6 +192,7 @@ const CHECKS: Record<BreakId, Check> = {
     return level < FLOOR_LEVEL ? `it is at level ${level}` : undefined;
   },
   aliases: () => 'a program or a script of your own may use an old name',
+  'internal-calls': () => 'a program of your own may make such a call',
   'notify-mode': ({ view }) => (view.cluster.sales === 'notify' ? 'its sales mode is notify' : undefined),
   'running-train': ({ lines }) =>
     lines.length > 0 ? 'it has lines, whose trains may run at midnight' : undefined,

@@ -80,7 +80,9 @@ function callLeader(
     const route = await placement.routeOf(group, deadline);
     routes.learnLeader(route);
     const members = await placement.addressesOf(route, deadline);
-    return paths.to(group, tried) ?? { address: directory.pickAmong(members, tried) };
+    // Group 0 can name a dead leader for as long as it has no quorum, so a leader that cannot be reached is checked with a member first.
+    const path = paths.to(group, tried);
+    return path && !path.forwardTo ? path : { address: directory.pickAmong(members, tried) };
   };
   return callWithRetries(context, deadline, {
     attemptTimeoutMs: ATTEMPT_MS,

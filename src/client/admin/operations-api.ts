@@ -8,7 +8,10 @@ export type NodeInfo = pb.NodePicture.$Properties;
 /** A multi-step placement operation, such as moving a replica or draining a node. The term "operator" comes from TiKV's PD. */
 export type PlacementOperator = pb.Operator.$Properties;
 
-/** Describes a node that wants to join the cluster. */
+/**
+ * Describes a node that wants to join the cluster.
+ * @internal
+ */
 export interface JoiningNode {
   /** The id of the node. */
   readonly nodeId: string;
@@ -63,6 +66,7 @@ export interface OperationsApi {
   /**
    * Registers a new node before it stores any data. The call is idempotent for the same `joinId`.
    * @throws RailkvError NODE_EXISTS, NODE_REMOVED, ADDRESS_IN_USE, WRONG_CLUSTER or INVALID_REQUEST.
+   * @internal
    */
   join(clusterId: string, node: JoiningNode, options?: CallOptions): Promise<pb.JoinClusterResponse>;
 
@@ -154,6 +158,7 @@ export interface OperationsApi {
 
   /**
    * Records whether the cluster has a continuous backup. If so, nodes keep their logs for it, and the status reports its lag.
+   * @internal
    */
   expectBackup(expected: boolean, options?: CallOptions): Promise<void>;
 

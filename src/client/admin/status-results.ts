@@ -2,7 +2,6 @@
 
 import { type CredentialReport, FINDING_STATES } from '../../env/credential-report.js';
 import type { pb } from '../../proto/index.js';
-import { levelFromWire } from '../../proto/versions.js';
 import { withdrawnFromWire } from '../../proto/withdrawal-summary.js';
 import { conditionFromWire, type StatedCondition } from '../../rules/cluster/node-condition.js';
 import { copyOf, epochFrom, nodeFrom, rangeFrom, replicaFrom } from '../routing/cluster-results.js';
@@ -58,8 +57,8 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     nodeId: status.nodeId,
     incarnation: status.incarnation,
     version: status.version,
-    level: levelFromWire(status.level),
-    clusterLevel: levelFromWire(status.clusterLevel),
+    level: status.level,
+    clusterLevel: status.clusterLevel,
     uptimeMs: status.uptimeMs,
     groupsLed: status.groupsLed,
     groupsHosted: status.groupsHosted,

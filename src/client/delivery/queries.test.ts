@@ -5,14 +5,20 @@ import { addressOf, FakeCluster } from '../testing/fake-cluster.js';
 import { VirtualClock } from '../testing/virtual-clock.js';
 import { Queries, UNARY_CALLS_MAX } from './queries.js';
 
+function withStreams(clock: VirtualClock): FakeCluster {
+  const cluster = new FakeCluster(clock);
+  cluster.lackingStreams.clear();
+  return cluster;
+}
+
 const ADDRESS = addressOf('n1');
 
 function askedInSilence() {
   const clock = new VirtualClock();
-  const cluster = new FakeCluster(clock);
+  const cluster = withStreams(clock);
   const metadata = { caller: 'alice' };
   const queries = new Queries(cluster, clock, () => metadata);
-  queries.hasStream(ADDRESS);
+  queries.useStream(ADDRESS);
   const ask = () => queries.ask(ADDRESS, KV.get, { key: 'k' }, { metadata, timeoutMs: 500 });
   const asked = ask();
   asked.catch(() => {});
@@ -55,10 +61,10 @@ test('an idle stream closes, and the next query opens a new one', async () => {
 
 test('caller-specific queries do not use the stream if the token may change', async () => {
   const clock = new VirtualClock();
-  const cluster = Object.assign(new FakeCluster(clock), { callersVary: true });
+  const cluster = Object.assign(withStreams(clock), { callersVary: true });
   const metadata = { caller: 'alice' };
   const queries = new Queries(cluster, clock, () => metadata);
-  queries.hasStream(ADDRESS);
+  queries.useStream(ADDRESS);
   const attempt = { metadata, timeoutMs: 500 };
   queries.ask(ADDRESS, TICKETS.getOrder, {}, attempt).catch(() => {});
   queries.ask(ADDRESS, KV.get, {}, attempt).catch(() => {});
@@ -71,9 +77,9 @@ test('caller-specific queries do not use the stream if the token may change', as
   ]);
 });
 
-test('many concurrent queries share a stream before the node has advertised one', async () => {
+test('many concurrent queries share a stream before the first response', async () => {
   const clock = new VirtualClock();
-  const cluster = new FakeCluster(clock);
+  const cluster = withStreams(clock);
   const metadata = { caller: 'alice' };
   const queries = new Queries(cluster, clock, () => metadata);
   for (let n = 0; n < 500; n += 1)

@@ -6,11 +6,11 @@ import type { Attempt, CallMetadata, ClientTransport } from '../client-transport
 import { CallStream } from './call-stream.js';
 import { hasStaleCredentials } from './shared-stream.js';
 
-/** With this many unary calls in progress, a node's stream is tried before the node has advertised it, because a unary call costs far more. */
+/** With this many unary calls in progress, a node's stream is opened before the node's first response, because a unary call costs far more. */
 export const UNARY_CALLS_MAX = 64;
 
 export class Queries {
-  /** The streams to the nodes that have advertised QueryStream, by address. */
+  /** The streams, by the address of their node. */
   readonly #streams = new Map<string, CallStream>();
   /** The addresses to which the transport cannot open the stream, such as that of a typed call inside a node. */
   readonly #lacking = new Set<string>();
@@ -30,7 +30,7 @@ export class Queries {
     attempt: Attempt,
   ): Promise<DR> {
     if (!this.#mayShare(method.path)) return this.transport.unary(address, method, request, attempt);
-    if (this.#unaryCalls >= UNARY_CALLS_MAX && !this.#lacking.has(address)) this.hasStream(address);
+    if (this.#unaryCalls >= UNARY_CALLS_MAX) this.useStream(address);
     const stream = this.#streams.get(address);
     if (stream === undefined) {
       this.#unaryCalls += 1;
@@ -62,9 +62,9 @@ export class Queries {
     return QUERIES.has(path) && !(this.transport.callersVary === true && PERSONAL_QUERIES.has(path));
   }
 
-  /** Records that a node has advertised QueryStream. */
-  hasStream(address: string): void {
-    if (this.#streams.has(address)) return;
+  /** Sends the further queries for this address over a stream. A client that makes a single call does not open one. */
+  useStream(address: string): void {
+    if (this.#streams.has(address) || this.#lacking.has(address)) return;
     const { transport, clock, metadata } = this;
     this.#streams.set(address, new CallStream(TICKETS.queryStream, transport, clock, address, metadata));
   }

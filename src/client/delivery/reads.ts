@@ -79,7 +79,7 @@ export class Reads {
       const response = await (level === 'linearizable'
         ? asked
         : proximity.measure(method.path, address, asked));
-      if (response.asOf?.queryStream) queries.hasStream(address);
+      queries.useStream(address);
       proximity.noteAge(address, response.asOf?.ageMs ?? 0);
       return response;
     };

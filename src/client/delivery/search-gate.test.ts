@@ -75,7 +75,6 @@ test('a waiting search ends when it is aborted or the client closes', async () =
 /** Starts 300 searches of two lines. `second` produces the responses of the second line. */
 async function searchTwoLines(second: () => object) {
   const { cluster, railkv, run } = await testClient();
-  cluster.lackingStreams.add(TICKETS.queryStream.path);
   cluster.addLine('first', 2);
   cluster.addLine('second', 3);
   cluster.answer(PLACEMENT.findStations, ({ stations }) => ({

@@ -289,7 +289,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     this.#waiting = waiting.filter((request) => request.expiresMs > nowMs);
     for (const { sequence } of late) this.#inFlight.take(sequence);
     for (const { request } of late) request.failed(this.unanswered('no response arrived in time'));
-    const unsent = new UnsentError('UNREACHABLE', `the request could not be sent to ${this.address} in time`);
+    const unsent = new RailkvError('UNREACHABLE', `the request could not be sent to ${this.address} in time`);
     for (const request of waiting) if (request.expiresMs <= nowMs) request.failed(unsent);
     const left = [...this.#waiting, ...this.#inFlight.all().map(({ request }) => request)];
     if (left.length > 0)
@@ -303,9 +303,6 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   }
 }
 
-/** The error of a request that never left this client, and therefore had no effect. */
-export class UnsentError extends RailkvError {}
-
 /** Builds a retryable error for requests that the node did not read, for example because their batch was too large. */
 function notRead(error: RailkvError): RailkvError {
   return new RailkvError('UNREACHABLE', error.message, { cause: error });
@@ -315,7 +312,7 @@ function notRead(error: RailkvError): RailkvError {
 function notSent(error: RailkvError): RailkvError {
   if (error.reason === 'MESSAGE_TOO_LARGE') return notRead(error); // Another request's message was too large.
   if (AUTHENTICATION_FAILURES.has(error.reason)) return notRead(error); // A new stream may succeed with a fresh token.
-  if (error.reason === 'UNREACHABLE') return new UnsentError(error.reason, error.message, error);
+  if (error.reason === 'UNREACHABLE') return error;
   if (error.retry !== 'same-id' && error.reason !== 'DEADLINE_EXCEEDED') return error;
-  return new UnsentError('UNREACHABLE', error.message, { cause: error });
+  return new RailkvError('UNREACHABLE', error.message, { cause: error });
 }

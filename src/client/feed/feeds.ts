@@ -103,7 +103,7 @@ export class Feeds {
           skipExisting: request.skipExisting,
           waitMs,
         };
-        context.polls.hasStream(address);
+        context.polls.useStream(address);
         const page = await context.polls.ask(address, CHANGES[kind], message, {
           ...attempt,
           timeoutMs: attempt.timeoutMs + waitMs,

@@ -114,7 +114,7 @@ describe.each([
     expect(faultsOf(new RailkvError('UNREACHABLE', 'other words', { metadata }))).toEqual(expected);
   });
 
-  it('are known from the message of an older process, which sends no metadata', () => {
+  it('are known from the message of an error without metadata', () => {
     expect(faultsOf(new RailkvError('UNREACHABLE', message))).toEqual(expected);
   });
 });

@@ -6,7 +6,10 @@ import type { TripFares } from '../orders/orders-api.js';
 import type { RunDelays } from '../types/delay-types.js';
 import type { Offer, RunKey } from '../types/ticket-types.js';
 
-/** A position in the changes of one group. It is valid at every replica, until the group splits or is recovered. */
+/**
+ * A position in the changes of one group. It is valid at every replica, until the group splits or is recovered.
+ * @internal
+ */
 export interface AvailabilityCursor {
   /** The id of the group. */
   readonly group: number;
@@ -16,7 +19,10 @@ export interface AvailabilityCursor {
   readonly nextRun: string;
 }
 
-/** The parameters of `itineraries.availability`. */
+/**
+ * The parameters of `itineraries.availability`.
+ * @internal
+ */
 export interface AvailabilityQuery {
   /** The node whose replicas are read. */
   readonly nodeId: string;
@@ -28,7 +34,10 @@ export interface AvailabilityQuery {
   readonly limit?: number;
 }
 
-/** The result of `itineraries.availability`. */
+/**
+ * The result of `itineraries.availability`.
+ * @internal
+ */
 export interface Availability {
   /** The groups that the node could read. */
   readonly groups: readonly GroupAvailability[];
@@ -36,7 +45,10 @@ export interface Availability {
   readonly placementRevision: number;
 }
 
-/** The changed runs of one group. */
+/**
+ * The changed runs of one group.
+ * @internal
+ */
 export interface GroupAvailability {
   /** The cursor for the next read. */
   readonly next: AvailabilityCursor;
@@ -54,7 +66,10 @@ export interface GroupAvailability {
   readonly runs: readonly RunAvailability[];
 }
 
-/** The parts of a run that change during a sale. */
+/**
+ * The parts of a run that change during a sale.
+ * @internal
+ */
 export interface RunAvailability {
   /** The run. */
   readonly run: RunKey;
@@ -88,7 +103,10 @@ export interface RunAvailability {
   }[];
 }
 
-/** A run whose fares `itineraries.fareTables` returns. */
+/**
+ * A run whose fares `itineraries.fareTables` returns.
+ * @internal
+ */
 export interface FareTableQuery {
   /** The run. */
   readonly run: RunKey;
@@ -102,7 +120,10 @@ export interface FareTableQuery {
   readonly knownHash?: string;
 }
 
-/** The result of `itineraries.fareTables`. */
+/**
+ * The result of `itineraries.fareTables`.
+ * @internal
+ */
 export interface FareTables {
   /** Identifies the service process that responded. */
   readonly issuer: string;

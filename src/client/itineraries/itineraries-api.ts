@@ -19,6 +19,7 @@ export interface ItinerariesApi {
    * Returns the stops and dates of all trains of a line, without cancelled and suspended runs. The search builds its index from this.
    * Pass an earlier result as `known` to transfer only the pages that have changed. The other pages are returned as the same objects.
    * @throws RailkvError LINE_NOT_FOUND.
+   * @internal
    */
   timetable(
     line: string,
@@ -28,6 +29,7 @@ export interface ItinerariesApi {
   /**
    * Returns the free seats and the state of the runs that have changed, for many groups of one node. It is not retried.
    * @throws RailkvError UNREACHABLE.
+   * @internal
    */
   availability(query: AvailabilityQuery, options?: CallOptions): Promise<Availability>;
 
@@ -35,6 +37,7 @@ export interface ItinerariesApi {
    * Returns the fares of all journeys of at most 32 runs. Pass no runs to read the present version. It needs the order service.
    * If each run has a `schedule`, it accepts 512 runs, and may return only the tables of the first ones.
    * @throws RailkvError SERVICES_AWAY.
+   * @internal
    */
   fareTables(runs: readonly FareTableQuery[], options?: CallOptions): Promise<FareTables>;
 }
@@ -99,7 +102,10 @@ export interface ItineraryTransfer {
   readonly long: boolean;
 }
 
-/** A part of a line's timetable. */
+/**
+ * A part of a line's timetable.
+ * @internal
+ */
 export interface TimetablePage {
   /** A hash of `schedules`. */
   readonly hash: string;
@@ -109,7 +115,10 @@ export interface TimetablePage {
   readonly idleSchedules?: readonly TrainSchedule[];
 }
 
-/** The stops of a train, and the dates on which it serves them. */
+/**
+ * The stops of a train, and the dates on which it serves them.
+ * @internal
+ */
 export interface TrainSchedule {
   /** A hash of the stops and the time zone. */
   readonly id?: string;

@@ -12,7 +12,7 @@ export interface KvEntry {
   readonly value: Uint8Array;
   /** The value decoded as UTF-8. Invalid bytes become U+FFFD. */
   readonly text: string;
-  /** The revision of the key's last change. A key's revisions only rise. It is 0 if the key was last changed by a release without revisions. */
+  /** The revision of the key's last change. A key's revisions only rise. */
   readonly revision: number;
   /** When the key expires, in milliseconds since the epoch. Absent if the key has no TTL. */
   readonly expiresMs?: number;

@@ -194,21 +194,3 @@ test('an unknown option is reported once', () => {
     expect.stringContaining('kv.scan ignores the unknown option prefx: its options are prefix,'),
   ]);
 });
-
-test('a cluster below level 19 gets no command whose TTL or conditions it would ignore', async () => {
-  const { cluster, railkv, run } = await testClient();
-  const { kv, tickets, staff } = railkv;
-  const calls = [
-    () => kv.put('k', 'v', { ttlMs: 5_000 }),
-    () => kv.add('k'),
-    () => kv.compareAndSet('k', { expected: null, value: 'v', keepTtl: true }),
-    () => kv.txn({ success: [get('k')] }),
-    () => kv.lock('k'),
-    () => first(kv.watch()),
-    () => first(tickets.changes()),
-    () => first(staff.changes()),
-  ];
-  for (const call of calls)
-    await expect(run<unknown>(call())).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
-  expect(cluster.commands).toHaveLength(0);
-});

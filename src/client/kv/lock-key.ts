@@ -85,7 +85,7 @@ export class LockKey {
     const ask = (address: string, read: GroupRead, attempt: Attempt): Promise<pb.ChangesResponse> => {
       const request = { ...read, range, ticket: this.#ticket, waitMs: waitLeftMs };
       waitLeftMs = 0; // A retry does not wait, because the deadline allows for only one wait.
-      context.polls.hasStream(address);
+      context.polls.useStream(address);
       return context.polls.ask(address, CHANGES.keys, request, {
         ...attempt,
         timeoutMs: attempt.timeoutMs + request.waitMs,

@@ -14,13 +14,14 @@ import type { HoldRequest, Order } from '../types/ticket-types.js';
 type OrderOptions = CommandOptions & BuyerOption;
 
 /**
- * Records payments, refunds and notifications on orders, and consumes the outbox. The outbox is the list of pending tasks that each
+ * Consumes the outbox, and records the results of its tasks. The outbox is the list of pending tasks that each
  * order stores in its own row: payments to close, refunds to issue and notifications to send.
  */
 export interface LedgerApi {
   /**
    * Holds seats at a price until the order is paid or `holdMs` has passed.
    * @throws RailkvError with the same reasons as `tickets.buy`, or WAITLIST_FULL, WAITLIST_CLOSED, or NOT_A_HOLD for the order that it replaces.
+   * @internal
    */
   hold(request: HoldRequest & Price & LinkOptions & OrderOptions & HoldOptions): Promise<Order>;
 
@@ -28,34 +29,52 @@ export interface LedgerApi {
    * Attaches a payment that was created at the provider to the order. Call it before showing the payment link to the buyer. An order
    * keeps its first payment permanently, so check `money.payment` of the result to see which one it has.
    * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, LINKED_ORDER or SALE_CLOSED.
+   * @internal
    */
   openPayment(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
 
-  /** Records a received payment. The held tickets become sold. If the payment cannot buy them, a refund record is created instead. */
+  /**
+   * Records a received payment. The held tickets become sold. If the payment cannot buy them, a refund record is created instead.
+   * @internal
+   */
   paid(reference: string, money: ReceivedPayment, options?: OrderOptions): Promise<Order>;
 
-  /** Records that the provider closed the payment without receiving money. A secondary order accepts any payment id. */
+  /**
+   * Records that the provider closed the payment without receiving money. A secondary order accepts any payment id.
+   * @internal
+   */
   unpaid(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
 
   /**
    * Cancels sold tickets and records that the amount `refund.owed` must be refunded for them.
    * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED or ALREADY_CHECKED.
+   * @internal
    */
   refund(reference: string, refund: RefundRequest, options?: OrderOptions): Promise<Order>;
 
   /**
    * Ends sold tickets, or a paid order on the waitlist, and forwards money to the order that replaces them. Repeating it succeeds.
    * @throws RailkvError ORDER_NOT_FOUND or TRANSFER_REFUSED.
+   * @internal
    */
   transfer(reference: string, transfer: TransferRequest, options?: OrderOptions): Promise<Order>;
 
-  /** Records that the order's outcome has reached a linked order, so that the link is no longer pending. */
+  /**
+   * Records that the order's outcome has reached a linked order, so that the link is no longer pending.
+   * @internal
+   */
   linked(reference: string, result: LinkResult, options?: OrderOptions): Promise<Order>;
 
-  /** Records a result of the review of an itinerary in one of its legs. Repeating it succeeds. */
+  /**
+   * Records a result of the review of an itinerary in one of its legs. Repeating it succeeds.
+   * @internal
+   */
   review(reference: string, result: ReviewResult, options?: OrderOptions): Promise<Order>;
 
-  /** Records whether the provider paid out a refund. A failed refund waits for an operator (see `payments.retryRefunds`). */
+  /**
+   * Records whether the provider paid out a refund. A failed refund waits for an operator (see `payments.retryRefunds`).
+   * @internal
+   */
   recordRefund(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order>;
 
   /** Records that the buyer was notified of the order's changes up to a revision, or that delivery was given up. */
@@ -77,11 +96,15 @@ export interface LedgerApi {
   /**
    * Appends records of calls that a service has served to the audit log of one node. After a failure they may have been appended,
    * and the next call goes to another node.
+   * @internal
    */
   recordAudit(records: readonly AuditRecord[], options?: CallOptions): Promise<void>;
 }
 
-/** One call that a service has served. The fields are those of the audit log in docs/reference/security.md. */
+/**
+ * One call that a service has served. The fields are those of the audit log in docs/reference/security.md.
+ * @internal
+ */
 export interface AuditRecord {
   /** When the call ended, in milliseconds since the epoch. */
   readonly timeMs: number;
@@ -105,7 +128,10 @@ export interface AuditRecord {
   readonly leftOut?: number;
 }
 
-/** The price of an order. */
+/**
+ * The price of an order.
+ * @internal
+ */
 export interface Price {
   /** The fare of each passenger, in the order of `passengers`. */
   readonly fares: readonly number[];
@@ -115,7 +141,10 @@ export interface Price {
   readonly refundTerms?: RefundTerms;
 }
 
-/** A payment that the provider reports as received. */
+/**
+ * A payment that the provider reports as received.
+ * @internal
+ */
 export interface ReceivedPayment {
   /** The provider's id of the payment. */
   readonly payment: string;
@@ -125,7 +154,10 @@ export interface ReceivedPayment {
   readonly currency: string;
 }
 
-/** The tickets to cancel, and the amount to refund for them. */
+/**
+ * The tickets to cancel, and the amount to refund for them.
+ * @internal
+ */
 export interface RefundRequest {
   /** The amount to refund, in the currency's smallest unit. It may be 0. */
   readonly owed: number;
@@ -139,7 +171,10 @@ export interface RefundRequest {
   readonly reason?: string;
 }
 
-/** The result of a refund at the provider. */
+/**
+ * The result of a refund at the provider.
+ * @internal
+ */
 export interface RefundResult {
   /** The `number` of the refund record in the order's `money.debts`. */
   readonly debt: number;

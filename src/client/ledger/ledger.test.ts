@@ -1,18 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { pb } from '../../proto/index.js';
-import { PLACEMENT } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
-import { addressOf, NODES } from '../testing/fake-cluster.js';
 import { PURCHASE, type TestClient, testClient } from '../testing/test-client.js';
 import type { Order } from '../types/ticket-types.js';
 
 const REFERENCE = 'jinghu/G1/2026-12-01/r1';
 const PRICED = { ...PURCHASE, holdMs: 60_000, fares: [55_300], currency: 'CNY' };
 
-async function onLine(level: number = LEVEL_OF.ledger): Promise<TestClient> {
+async function onLine(): Promise<TestClient> {
   const client = await testClient();
-  const nodes = NODES.map((nodeId) => ({ nodeId, clientAddress: addressOf(nodeId) }));
-  client.cluster.answer(PLACEMENT.getCluster, () => ({ clusterId: 'test', revision: 1, level, nodes }));
   client.cluster.addLine('jinghu', 2);
   return client;
 }
@@ -90,12 +85,6 @@ describe('the ledger', () => {
       run(ledger.paid(REFERENCE, { payment: 'p1', amount, currency: 'CNY' })),
     ).rejects.toMatchObject(refused);
     await expect(run(ledger.refund(REFERENCE, { owed: amount }))).rejects.toMatchObject(refused);
-    expect(cluster.commands).toEqual([]);
-  });
-
-  test('rejects a price if the cluster level is too old to store it', async () => {
-    const { cluster, railkv, run } = await onLine(LEVEL_OF.ledger - 1);
-    await expect(run(railkv.ledger.hold(PRICED))).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
     expect(cluster.commands).toEqual([]);
   });
 

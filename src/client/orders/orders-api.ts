@@ -22,7 +22,10 @@ export interface OrdersApi {
   /** Returns the fares per passenger for each trip, in the order of `trips`. Any `Offer` from a search is a valid trip. */
   fares(trips: readonly Trip[], options?: CallOptions): Promise<readonly TripFares[]>;
 
-  /** Reports whether the fares are trial fares, which railkv has invented (`railkv start --trial-fares`). */
+  /**
+   * Reports whether the fares are trial fares, which railkv has invented (`railkv start --trial-fares`).
+   * @internal
+   */
   hasTrialFares(options?: CallOptions): Promise<boolean>;
 
   /** Returns the terms under which tickets are sold at present. Show them to a buyer before the payment. */

@@ -50,7 +50,7 @@ describe('a checkout', () => {
     expect([placed(), begun()]).toMatchObject([[{ pay: PAGE }], []]);
   });
 
-  it('begins the payment itself if an older service has not', async () => {
+  it('begins the payment itself if the service has not', async () => {
     client.cluster.answer(ORDERS.place, () => HELD);
     client.cluster.answer(PAYMENTS.begin, () => LINK);
     expect((await checkout()).payment).toEqual(LINK);
@@ -230,16 +230,10 @@ describe('an update of a contact', () => {
   const sent = () =>
     client.cluster.calls.filter(({ path }) => path === ORDERS.setContact.path).map(({ request }) => request);
 
-  it('asks to keep the other settings, and repeats them for a service that cannot', async () => {
-    client.cluster.answer(ORDERS.getContact, () => ({
-      email: 'alice@a.example',
-      webhook: 'https://a.example/',
-    }));
+  it('asks to keep the other settings', async () => {
     client.cluster.answer(ORDERS.setContact, () => ({}));
     await client.run(orders().updateContact({ webhook: '' }));
-    expect(sent()).toMatchObject([
-      { email: 'alice@a.example', keepEmail: true, webhook: '', keepWebhook: false },
-    ]);
+    expect(sent()).toMatchObject([{ keepEmail: true, webhook: '', keepWebhook: false }]);
   });
 
   it('replaces a stored value that is corrupt', async () => {

@@ -212,7 +212,7 @@ export class Orders implements OrdersApi {
       ...body,
       price,
       expectedPrice: request.price ?? null,
-      knowsRooms: true,
+      knowsRooms: true, // Only a service of 0.9 reads it.
       ...passedSeller(request),
       ...(passes && { passes: Object.entries(passes).map(([room, pass]) => ({ room, pass })) }),
     };

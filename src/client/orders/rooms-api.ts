@@ -10,7 +10,39 @@ export type { PassStanding, Room, RoomSettings };
  * Waiting rooms, which admit buyers to a crowded sale in a fair order. A buyer joins a room, waits for the turn, and gives the pass to
  * `orders.place`. `list`, `get`, `join` and `waitForTurn` call an order service, and reject with SERVICES_AWAY if none is running.
  */
-export interface RoomsApi {
+export interface RoomsApi extends RoomsOperatorApi {
+  /**
+   * Returns the settings of all rooms. They are read from a node, so the call needs no order service. Rooms whose end time has
+   * passed may be included.
+   * @param options.minRevision The `revision` of an earlier result. Nodes that have not reached this revision are skipped.
+   */
+  settings(options?: CallOptions & { readonly minRevision?: number }): Promise<RoomSettingsList>;
+
+  /** Returns the public state of the rooms that have not ended. Every role may call it. */
+  list(options?: ListRoomsOptions): Promise<readonly Room[]>;
+
+  /**
+   * Returns the public state of one room.
+   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
+   */
+  get(id: string, options?: ListRoomsOptions): Promise<Room>;
+
+  /**
+   * Puts a buyer into the queue. Keep the pass: joining again never gives a better place, and may give a worse one.
+   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
+   */
+  join(id: string, options?: CallOptions & BuyerOption): Promise<JoinedRoom>;
+
+  /**
+   * Resolves when the holder of the pass is admitted, or when the room has ended. The call has no time limit, and keeps waiting
+   * while the services are unavailable.
+   * @throws RailkvError PASS_REQUIRED if the pass is malformed, or belongs to an earlier room with the same id.
+   */
+  waitForTurn(pass: string, options?: WaitForTurnOptions): Promise<void>;
+}
+
+/** The calls of `rooms` that create and change waiting rooms. */
+export interface RoomsOperatorApi {
   /**
    * Creates a room. From then on, its runs are sold only to admitted buyers. The call is idempotent and audited, and needs the role
    * `operator` or `railway` and the sales mode `paid`.
@@ -55,35 +87,6 @@ export interface RoomsApi {
 
   /** Deletes a room, so that its runs are sold without a pass. Returns undefined if there was no such room. */
   end(id: string, options?: CallOptions): Promise<RoomSettings | undefined>;
-
-  /**
-   * Returns the settings of all rooms. They are read from a node, so the call needs no order service. Rooms whose end time has
-   * passed may be included.
-   * @param options.minRevision The `revision` of an earlier result. Nodes that have not reached this revision are skipped.
-   */
-  settings(options?: CallOptions & { readonly minRevision?: number }): Promise<RoomSettingsList>;
-
-  /** Returns the public state of the rooms that have not ended. Every role may call it. */
-  list(options?: ListRoomsOptions): Promise<readonly Room[]>;
-
-  /**
-   * Returns the public state of one room.
-   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
-   */
-  get(id: string, options?: ListRoomsOptions): Promise<Room>;
-
-  /**
-   * Puts a buyer into the queue. Keep the pass: joining again never gives a better place, and may give a worse one.
-   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
-   */
-  join(id: string, options?: CallOptions & BuyerOption): Promise<JoinedRoom>;
-
-  /**
-   * Resolves when the holder of the pass is admitted, or when the room has ended. The call has no time limit, and keeps waiting
-   * while the services are unavailable.
-   * @throws RailkvError PASS_REQUIRED if the pass is malformed, or belongs to an earlier room with the same id.
-   */
-  waitForTurn(pass: string, options?: WaitForTurnOptions): Promise<void>;
 }
 
 /** The parameters of `rooms.create`. Times are milliseconds since the epoch. */

@@ -50,15 +50,12 @@ describe('routes', () => {
     ]);
   });
 
-  test('of a group are selected by its id, even if the node returns all routes', async () => {
+  test('of a group are selected by its id', async () => {
     const { cluster, railkv, run } = await testClient();
     lines(cluster, 20);
     const pages = answerInPages(cluster);
     expect((await run(railkv.cluster.routes({ groups: [13] }))).map(({ group }) => group)).toEqual([13]);
     expect(pages).toEqual([1]);
-    const all = [...cluster.groups.values()].map(({ route }) => route);
-    cluster.answer(PLACEMENT.getRoutes, () => ({ revision: 1, routes: all }));
-    expect((await run(railkv.cluster.routes({ groups: [13] }))).map(({ group }) => group)).toEqual([13]);
     expect(await run(railkv.cluster.routes({ groups: [] }))).toEqual([]);
   });
 

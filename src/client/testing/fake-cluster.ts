@@ -5,7 +5,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, lineKey, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
-import { CALLS, type Method, PLACEMENT } from '../../proto/services.js';
+import { CALLS, FORWARDING, type Method, PLACEMENT, queryName, TICKETS } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
 import { formatOrderReference } from '../../rules/orders/order-reference.js';
 import type {
@@ -59,7 +59,7 @@ export class FakeCluster implements ClientTransport {
   readonly commands: CommandRecord[] = [];
   readonly calls: CallRecord[] = [];
   /** The streams that are rejected, so that only unary calls are served. */
-  readonly lackingStreams = new Set([CALLS.stream.path]);
+  readonly lackingStreams = new Set([CALLS.stream.path, TICKETS.queryStream.path]);
   /** The number of commands in each message, in order of arrival. */
   readonly batches: number[] = [];
   readonly down = new Set<string>();
@@ -81,6 +81,22 @@ export class FakeCluster implements ClientTransport {
       nodes: NODES.map((nodeId) => ({ nodeId, clientAddress: addressOf(nodeId), placement: true })),
     }));
     this.answer(PLACEMENT.getRoutes, (request) => ({ revision: 1, routes: this.#routes(request) }));
+    this.answer(FORWARDING.forward, (asked, address) => this.#forward(asked, address));
+  }
+
+  /** Forwards only commands. A node refuses anything else, as it does if it cannot reach the leader either. */
+  #forward({ nodeId, method, request }: pb.ForwardRequest, from: string): pb.ForwardResponse.$Properties {
+    const address = addressOf(nodeId);
+    if (this.down.has(address) || method !== queryName(TICKETS.execute))
+      throw new RailkvError('NO_LEADER', `${from} cannot reach ${nodeId}`);
+    const { command, routed } = pb.ExecuteRequest.decode(request);
+    const bytes = Uint8Array.from(command);
+    const record = { address, bytes, command: pb.Command.decode(bytes), routed: routed ?? {} };
+    const behaviour = this.judge(record);
+    if (behaviour instanceof RailkvError) throw behaviour;
+    const answer = behaviour.startsWith('execute') ? this.execute(record) : null;
+    if (behaviour !== 'execute') throw new RailkvError('UNREACHABLE', `the connection to ${from} broke`);
+    return { response: TICKETS.execute.responseSerialize({ answer }) };
   }
 
   addGroup(group: number, start: Uint8Array, end: Uint8Array, leader: string | null): void {

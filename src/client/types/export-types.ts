@@ -3,7 +3,10 @@
 import type { Epoch } from '../../proto/epoch.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
 
-/** One part of a replica scan. */
+/**
+ * One part of a replica scan.
+ * @internal
+ */
 export interface ReplicaChunk {
   /** Present in the first chunk only. */
   readonly header?: ReplicaHeader;
@@ -13,7 +16,10 @@ export interface ReplicaChunk {
   readonly footer?: ReplicaFooter;
 }
 
-/** Describes the replica whose rows a scan returns. */
+/**
+ * Describes the replica whose rows a scan returns.
+ * @internal
+ */
 export interface ReplicaHeader {
   /** The id of the Raft group. */
   readonly group: number;
@@ -29,7 +35,10 @@ export interface ReplicaHeader {
   readonly format: number;
 }
 
-/** One stored row of a replica. */
+/**
+ * One stored row of a replica.
+ * @internal
+ */
 export interface ReplicaRow {
   /** The store's physical key. */
   readonly key: Uint8Array;
@@ -37,7 +46,10 @@ export interface ReplicaRow {
   readonly value: Uint8Array;
 }
 
-/** The totals of a completed replica scan. */
+/**
+ * The totals of a completed replica scan.
+ * @internal
+ */
 export interface ReplicaFooter {
   /** The number of rows read. */
   readonly rows: number;

@@ -43,7 +43,10 @@ export interface OrderLink {
   readonly lost?: number;
 }
 
-/** A link of a new order. `share` defaults to 0. */
+/**
+ * A link of a new order. `share` defaults to 0.
+ * @internal
+ */
 export type LinkRequest = Pick<
   OrderLink,
   | 'reference'
@@ -64,7 +67,10 @@ export type LinkRequest = Pick<
   readonly returning?: boolean;
 };
 
-/** Links a new order to others, or lets it join the waitlist. */
+/**
+ * Links a new order to others, or lets it join the waitlist.
+ * @internal
+ */
 export interface LinkOptions {
   /** The links of a primary to its 1 to 5 other legs or 1 to 4 other choices, or the one link of a secondary to its primary. */
   readonly links?: readonly LinkRequest[];
@@ -87,7 +93,10 @@ export interface Waiting {
   readonly closed?: true;
 }
 
-/** Ends tickets of an order in favour of another order. */
+/**
+ * Ends tickets of an order in favour of another order.
+ * @internal
+ */
 export interface TransferRequest {
   /** The reference of the order that replaces the tickets. */
   readonly to: string;
@@ -103,7 +112,10 @@ export interface TransferRequest {
   readonly departureMs: number;
 }
 
-/** Reports that an order's outcome has reached a linked order. An `OrderLink` is a valid value. */
+/**
+ * Reports that an order's outcome has reached a linked order. An `OrderLink` is a valid value.
+ * @internal
+ */
 export interface LinkResult {
   /** The reference of the other order. */
   readonly reference: string;
@@ -127,7 +139,10 @@ export interface Waiver {
   readonly brokenAt: string;
 }
 
-/** A result of the review of a booking. */
+/**
+ * A result of the review of a booking.
+ * @internal
+ */
 export interface ReviewResult {
   /** A waiver to add. Nothing changes if the ticket has it already, or is not sold. */
   readonly waiver?: Waiver;
@@ -139,7 +154,10 @@ export interface ReviewResult {
   readonly changeFees?: readonly ChangeFee[];
 }
 
-/** One passenger's share of the fee for a ticket change. */
+/**
+ * One passenger's share of the fee for a ticket change.
+ * @internal
+ */
 export interface ChangeFee {
   /** The passenger whose ticket was changed. */
   readonly passengerId: string;

@@ -1,6 +1,9 @@
 /** Types of the recovery from a lost quorum. */
 
-/** One node's part of a plan to recover from lost quorum. See `railkv recover`. */
+/**
+ * One node's part of a plan to recover from lost quorum. See `railkv recover`.
+ * @internal
+ */
 export interface RecoveryRequest {
   /** The id of the cluster. */
   readonly clusterId: string;

@@ -567,7 +567,10 @@ export interface Line {
   readonly withdrawn?: boolean;
 }
 
-/** A change to the cluster's record of which lines have fares. Lines that are not registered are ignored. */
+/**
+ * A change to the cluster's record of which lines have fares. Lines that are not registered are ignored.
+ * @internal
+ */
 export interface FareRecordChange {
   /**
    * Which lines the configured fares cover. It replaces the previous report, but a line already recorded as having fares stays

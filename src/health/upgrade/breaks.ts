@@ -339,6 +339,35 @@ export const BREAKS = {
       'railkv sales > argument 1 lost the value told',
     ],
   },
+  'internal-calls': {
+    title: 'The calls that only railkv uses itself have left the types and the reference of the SDK.',
+    gain: 'An application is not offered calls that bypass the order service or read raw replicas.',
+    step: 'If a program makes one of the internal calls under Removed names in the changelog, use the replacement that is listed there.',
+    surface: [
+      ...ofCalls(
+        'ledger',
+        'LedgerApi',
+        removed(
+          'hold openPayment paid unpaid refund transfer linked review recordRefund recordAudit'.split(' '),
+        ),
+      ),
+      ...ofCalls(
+        'cluster',
+        'ClusterApi',
+        removed('scanReplica exportReplica mark readLog recover reportGateway endLoss'.split(' ')),
+      ),
+      ...ofCalls('itineraries', 'ItinerariesApi', removed('timetable availability fareTables'.split(' '))),
+      ...ofCalls('operations', 'OperationsApi', removed('join expectBackup'.split(' '))),
+      ...ofCalls('orders', 'OrdersApi', removed(['hasTrialFares'])),
+      ...ofCalls('tickets', 'TicketsApi', removed(['recordFares'])),
+      ...removedTypes('AuditRecord Availability AvailabilityCursor AvailabilityQuery ChangeFee'),
+      ...removedTypes('FareRecordChange FareTableQuery FareTables GroupAvailability HoldOptions'),
+      ...removedTypes('JoiningNode LinkOptions LinkRequest LinkResult Price'),
+      ...removedTypes('ReceivedPayment RecoveryRequest RefundRequest RefundResult ReplicaChunk'),
+      ...removedTypes('ReplicaFooter ReplicaHeader ReplicaRow ReviewResult RunAvailability'),
+      ...removedTypes('TimetablePage TrainSchedule TransferRequest'),
+    ],
+  },
   'notify-mode': {
     title: 'The SDK and JSON output return the sales mode `notify` under that name, instead of `told`.',
     gain: 'A script could not compare the mode that it had set with the one that it read.',

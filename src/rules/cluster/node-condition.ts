@@ -35,7 +35,7 @@ export const hasFault = (condition: StatedCondition | undefined, fault: NodeFaul
 /** A node does not trust its clock if that differs from the clocks of more than half of the peers that it reaches. */
 export const isOutvoted = (differing: number, reached: number): boolean => 2 * differing > reached;
 
-/** @returns undefined for a node of release 0.6 or older, which states nothing */
+/** @returns undefined if the message has no condition */
 export function conditionFromWire(
   wire: pb.NodeCondition.$Properties | null | undefined,
 ): StatedCondition | undefined {

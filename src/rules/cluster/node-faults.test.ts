@@ -34,7 +34,7 @@ it('names the most serious fault first', () => {
   expect(faultRowsOf(having('clock', 'disk-hung')).map(({ votes }) => votes)).toEqual([false, true]);
 });
 
-it('counts an older node, and a fault that only a newer node knows, as healthy', () => {
+it('counts a node without a statement, and a fault that only a newer node knows, as healthy', () => {
   expect(capabilitiesOf(undefined)).toEqual(HEALTHY);
   expect(capabilitiesOf(having('cosmic-rays'))).toEqual(HEALTHY);
 });

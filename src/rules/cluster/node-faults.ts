@@ -101,7 +101,7 @@ export const NODE_FAULTS: Readonly<Record<NodeFaultReason, FaultRow>> = {
   },
 };
 
-/** A node's statement of its faults. It is undefined for a node of release 0.6 or older, which counts as healthy. */
+/** A node's statement of its faults. It is undefined if the node has not been heard, which counts as healthy. */
 export type Faulty = { readonly faults: readonly { readonly reason: NodeFaultReason }[] } | undefined;
 
 const ROWS = Object.entries(NODE_FAULTS);

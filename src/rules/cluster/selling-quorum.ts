@@ -8,9 +8,9 @@ import { capabilitiesOf, NODE_FAULTS, sellsAsLeader, storesSales } from './node-
 
 export interface ClusterFacts {
   readonly running: readonly string[];
-  /** Undefined for an older node, which counts as fit. */
+  /** Undefined if the node's statement is not known. It then counts as fit. */
   conditionOf(node: string): StatedCondition | undefined;
-  /** Whether a link is known to be broken although neither node states that, as older nodes do not. */
+  /** Whether a link is known to be broken although neither node states that. */
   isCut?(a: string, b: string): boolean;
 }
 
@@ -44,7 +44,7 @@ export function sellsWithout(
   const after = new Voters(cluster, group, stopped);
   const { leader } = group;
   // A fit leader stays for as long as it passes CheckQuorum. It may hand over to a voter that reaches more replicas, but that is not
-  // counted on, because sales stop for several seconds first, and an older node does not do it.
+  // counted on, because sales stop for several seconds first.
   if (leader !== undefined && after.isFit(leader) && after.passesCheckQuorum(leader))
     return after.reachesAckQuorum(leader);
   const before = new Voters(cluster, group, []);

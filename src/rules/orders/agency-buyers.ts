@@ -1,6 +1,6 @@
 /**
  * The buyer ids of agencies' customers. They are stored in orders and barcodes, so the mapping must never change. They have the format
- * of every other buyer id, so that a process of an older release can serve them for a newer one.
+ * of every other buyer id.
  */
 import { createHash } from 'node:crypto';
 import { CALLER_SHAPE } from '../../proto/principal.js';

@@ -53,7 +53,7 @@ export const legShares = ({ links }: HasLinks<LinkAmounts>): number =>
 export const forwarded = ({ links }: HasLinks<LinkAmounts>): number =>
   links?.reduce((sum, { amount }) => sum + amount, 0) ?? 0;
 
-/** Whether a purchase or an order has links or may wait for seats. Programs below `LEVEL_OF.links` must not act on such an order. */
+/** Whether a purchase or an order has links or may wait for seats. */
 export const usesLinks = ({
   links,
   waitUntilMs,

@@ -32,7 +32,7 @@ export interface RoomSettings {
   readonly sellers: readonly string[];
   /** Whether admission is paused. */
   readonly paused: boolean;
-  /** When the present pause began. Absent if it began below cluster level 29, where a pause does not move the end. */
+  /** When the present pause began. A pause that was stored without it does not move the end. */
   readonly pausedMs?: number;
   /** Present with `pausedMs`: the end without this pause. Resuming adds the time for which the open room was paused. */
   readonly plannedEndsMs?: number;

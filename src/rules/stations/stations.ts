@@ -33,10 +33,10 @@ export interface Station {
   readonly cityListed?: boolean;
   /** The timetable's changes after an arrival here. A registration that has them replaces them. A lookup returns them only on request. */
   readonly transfers?: readonly StationTransfer[];
-  /** The language of `name` as a BCP 47 tag, if the timetable states it. It is stored from cluster level 30. */
+  /** The language of `name` as a BCP 47 tag, if the timetable states it. */
   readonly language?: string;
   /**
-   * Up to 128 translations, which are stored from cluster level 30. A registration replaces those of the same text and language, and
+   * Up to 128 translations. A registration replaces those of the same text and language, and
    * keeps the others. Searches find a station only by its `also`.
    */
   readonly translations?: readonly Translation[];
@@ -44,7 +44,7 @@ export interface Station {
   readonly sharedNames?: readonly string[];
   /**
    * In a registration: the date (YYYY-MM-DD, UTC) after which the line no longer serves the station. It replaces only an earlier date.
-   * A registration without it means that the line serves the station indefinitely. It is stored from cluster level 31.
+   * A registration without it means that the line serves the station indefinitely.
    */
   readonly servedUntil?: string;
   /** The station's lines whose `servedUntil` has passed. Only a lookup sets them. Searches still ask these lines. */

@@ -1,4 +1,4 @@
-/** The filter `near_date` of a listing of runs. The node applies it, and so does the SDK, because an older node ignores it. */
+/** The filter `near_date` of a listing of runs. */
 import { DAY_MS } from '../dates.js';
 
 /** No time zone is further than this from UTC. */

@@ -1,8 +1,8 @@
 /** The texts by which a passenger finds a train. They are stored with each stop, and never make two plans differ. */
 
-/** What the signs show for a train at one stop. Each text has at most 64 characters. Below cluster level 26, none is stored. */
+/** What the signs show for a train at one stop. Each text has at most 64 characters. */
 export interface StopLabels {
-  /** The name that passengers see, if it is not the `train` of the run's key. It is stored from cluster level 29. */
+  /** The name that passengers see, if it is not the `train` of the run's key. */
   readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`. */
   readonly lineName?: string;

@@ -4,7 +4,7 @@
 export const TABLE_STOPS_MAX = 64;
 /** The most runs in one request for fare tables. */
 export const FARE_TABLES_MAX = 32;
-/** The same limit for a request that names the schedule of each run. Services of release 0.5 do not accept it. */
+/** The same limit for a request that names the schedule of each run. */
 export const SCHEDULED_FARE_TABLES_MAX = 512;
 /** The most groups, dates and runs of one read of availability. */
 export const AVAILABILITY_MAX = { groups: 1_024, dates: 512, runs: 1_024 } as const;

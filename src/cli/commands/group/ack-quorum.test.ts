@@ -167,7 +167,7 @@ describe('railkv group set-ack-quorum for many groups', () => {
     expect(cluster.defaultAckQuorum).toBe(2);
   });
 
-  it.each(['VERSION_TOO_OLD', 'NO_LEADER', 'ACK_QUORUM_INVALID'] as const)(
+  it.each(['NO_LEADER', 'ACK_QUORUM_INVALID'] as const)(
     'changes the groups if setting the default fails with %s',
     async (reason) => {
       const cluster = new Cluster([[3, 3, 1]]);

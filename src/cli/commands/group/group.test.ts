@@ -65,7 +65,7 @@ describe('the wanted number of voters', () => {
     return { ...ran, stated: asked.map(({ change }) => ('voters' in change ? change.voters : undefined)) };
   };
 
-  it('is recorded as the dry run has shown it, except for a learner and in an older cluster', async () => {
+  it('is recorded as the dry run has shown it, except for a learner', async () => {
     const ran = await run({ request }, 'remove-replica 2 --node n2 --yes');
     expect(ran.stated).toEqual([undefined, 3]);
     expect(ran.stdout).toContain('recorded as a repair with operator 9');
@@ -73,7 +73,6 @@ describe('the wanted number of voters', () => {
       undefined,
       undefined,
     ]);
-    expect((await run({}, 'add-replica 2 --node n4')).stated).toEqual([undefined, undefined]);
   });
 
   it('can be stated, and needs a confirmation if it lowers the fault tolerance', async () => {
@@ -113,7 +112,7 @@ describe('railkv group show', () => {
     expect(stdout).toMatch(/ann +- +superseded +move the replica on n1 to n4: bob was later/);
   });
 
-  it('works in an older cluster, and does not ask group 0 while it has no leader', async () => {
+  it('works for a group without an intent, and does not ask group 0 while it has no leader', async () => {
     const older = await show(1, () => Promise.resolve({ wantedReplicas: 3, group: { ackQuorum: 2 } }));
     expect(older.stdout).toMatch(/wanted +3 voters, ack quorum 2\n/);
     const leaderless = await show(0, () => Promise.reject(new Error('group 0 must not be asked')));

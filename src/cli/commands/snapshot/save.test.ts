@@ -1,9 +1,11 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RailkvError } from '../../../client/index.js';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
+import { LogTail } from '../../../ops/backup/log/log-tail.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { pb } from '../../../proto/index.js';
 import { runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleRoute } from '../../testing/samples.js';
 
@@ -14,11 +16,13 @@ describe('railkv snapshot save', () => {
     const parent = temporaryFolder();
     const directory = join(parent, 'new');
     let begun = false;
+    const begin = vi.spyOn(LogTail.prototype, 'begin').mockResolvedValue(new Map());
+    onTestFinished(() => begin.mockRestore());
     const ran = await runWith(['snapshot', 'save', directory], {
       cluster: {
         describe: () => Promise.resolve(sampleCluster),
         nodes: async () => sampleCluster.nodes,
-        mark: () => Promise.reject(new RailkvError('VERSION_TOO_OLD', 'the cluster level is too low')),
+        mark: async () => new pb.MarkResponse({ nodes: ['n1'] }),
         routes: () => Promise.resolve([placement]),
         exportReplica: () => ({
           [Symbol.asyncIterator]: () => ({

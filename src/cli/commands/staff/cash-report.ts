@@ -58,4 +58,4 @@ export function cashText(
 export const undatedWarning = ({ undatedOrders }: CashReport): string =>
   undatedOrders === 0
     ? ''
-    : `warning: the report may be incomplete, because no time was recorded for the money of ${plural(undatedOrders, 'order')}. Below cluster level 26, the sales mode open records no times\n`;
+    : `warning: the report may be incomplete, because no time was recorded for the money of ${plural(undatedOrders, 'order')}. Old releases recorded no times in the sales mode open\n`;

@@ -25,7 +25,7 @@ const shape = z.object({
   secrets: z.array(z.string()),
   /** The settings, such as `web.nameKey`, that have named a key of the operator's own. No key is ever generated for them. */
   ownSecrets: z.array(z.string()).default([]),
-  /** The fingerprints of the secrets that were distributed last. Release 0.7 ignores them, and drops them when it writes the record. */
+  /** The fingerprints of the secrets that were distributed last. Absent in a record of release 0.7. */
   fingerprints: z.record(z.string(), z.array(z.string())).optional(),
   /** Absent in a record of release 0.4. */
   deployed: deployedSchema.optional(),

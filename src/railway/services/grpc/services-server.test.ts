@@ -102,7 +102,7 @@ it('only a process that serves payments begins the payment of a checkout', async
   expect(await linkFrom(orders, PAYMENTS_ONLY)).toBe('https://bank.test/p1');
 });
 
-it('a refund, a change and their quotes need a passenger or all_passengers, except from an older SDK', async () => {
+it('a refund, a change and their quotes need a passenger or all_passengers, except from the SDK of 0.9', async () => {
   const accept = async () => ({});
   const orders = { refund: accept, quoteRefund: accept, quoteChange: accept, place: accept };
   const { address } = await serve({ orders: orders as unknown as OrdersService });

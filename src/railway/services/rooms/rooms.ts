@@ -147,20 +147,14 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
     caller: Caller,
     buyer: string,
     { departureDay, ...wanted }: WantedSeats & DatedRun,
-    { pass, passes, knowsRooms }: Pick<pb.PlaceRequest.$Properties, 'pass' | 'passes' | 'knowsRooms'>,
+    { pass, passes }: Pick<pb.PlaceRequest.$Properties, 'pass' | 'passes'>,
   ): Promise<Turn | undefined> {
     if (this.#isStale) await this.refresh();
     const queue = this.#queueOf({ run: wanted.run, departureDay });
     if (queue === undefined) return undefined;
     checkSeller(caller, queue.settings);
-    const { id, endsMs, paused } = queue.settings;
+    const { id } = queue.settings;
     const shown = passes?.find(({ room }) => room === id)?.pass ?? pass ?? '';
-    if (shown === '' && !knowsRooms)
-      throw new RailkvError(
-        'SALE_CLOSED',
-        `until ${paused ? 'further notice' : new Date(endsMs).toISOString()} this run is sold only through waiting room ${id}: join the room with a current version of railkv, and order with its pass`,
-        { metadata: { room: id } },
-      );
     const { place, claimKey } = await queue.admit(buyer, shown);
     return new Turn(queue, this.store, { buyer, place, wanted }, claimKey);
   }

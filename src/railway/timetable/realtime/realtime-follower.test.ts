@@ -63,7 +63,6 @@ class Railway {
   );
   follower: RealtimeFollower;
 
-  isTooOld = false;
   isHeld = false;
 
   constructor(private readonly cancelsEarly = false) {
@@ -98,7 +97,6 @@ class Railway {
       return this.#change(run, { cancelled: true, suspension: undefined });
     },
     suspendRun: async ({ run, reason, sinceMs }) => {
-      if (this.isTooOld) throw new RailkvError('VERSION_TOO_OLD', 'the cluster is at level 17');
       return await this.#change(run, { suspension: { reason, sinceMs, atMs: this.nowMs } });
     },
     resumeRun: (run) => this.#change(run, { suspension: undefined, suspensionLifted: undefined }),
@@ -413,17 +411,6 @@ describe('a cancellation', () => {
       heldDays: [{ lost: 3 }],
       applied: [],
     });
-  });
-
-  it('is reported, and refunded no earlier, if the cluster is too old for a suspension', async () => {
-    const railway = new Railway();
-    railway.isTooOld = true;
-    expect(await railway.repeat(60, [cancelled(0)])).toMatchObject({
-      notSuspended: [{ run: { train: 'ICE0' } }],
-    });
-    expect(railway.writes).toBe(0);
-    railway.nowMs = CONFIRMED_MS;
-    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['cancelled']);
   });
 });
 

@@ -11,7 +11,6 @@ import {
 } from '../../../../test/web/sim-gateway.js';
 import type { Order } from '../../../client/index.js';
 import { pb } from '../../../proto/index.js';
-import { LEVEL_OF, VERSIONS } from '../../../proto/versions.js';
 import { readRules } from '../../sales/rules/rules.js';
 import { apiApp } from '../api/app.js';
 import type { BuyerOrder, OrderPassenger, OrderRequest } from './sales.js';
@@ -193,19 +192,6 @@ describe('the correction of an unpaid order', () => {
     });
     const { reference } = (await orderInRoom('alice', 1, id)).order;
     await expect(orderInRoom('alice', 1)).rejects.toMatchObject({ metadata: { limit: 'room', reference } });
-  });
-
-  it('cancels the old order first below its cluster level, and stores nothing new', async () => {
-    sim.cluster.shutDown();
-    sim = await simGateway({ versions: { ...VERSIONS, level: LEVEL_OF.holdCorrections - 1 } });
-    await openRoom();
-    const first = await orderInRoom('alice', 1);
-    let latest = first;
-    for (const count of [2, 3, 4, 5]) latest = await orderInRoom('alice', count, latest.id);
-    const { state, correctedBy } = (await sim.sales.order(ALICE, first.id)).order;
-    expect([state, correctedBy, latest.status]).toEqual(['cancelled', undefined, 'held']);
-    expect(Math.abs(latest.payByMs! - first.payByMs!)).toBeLessThan(2_000);
-    await expect(orderInRoom('alice', 1)).rejects.toMatchObject({ metadata: { limit: 'room' } });
   });
 });
 

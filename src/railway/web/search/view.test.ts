@@ -320,10 +320,10 @@ describe('a gateway', () => {
     expect(sales.catalogue.counters().loads).toBe(0);
   });
 
-  it('reads each line while the nodes are too old for its polls', async () => {
+  it('reads each line while its polls fail', async () => {
     world = await SearchWorld.start(1);
     for (const spy of spies('readAvailability'))
-      spy.mockRejectedValue(new RailkvError('NOT_IMPLEMENTED', 'old'));
+      spy.mockRejectedValue(new RailkvError('SERVER_BUSY', 'busy'));
     await world.restartGateway();
     const catalogue = new Catalogue(world.sim.gateway, world.view);
     const { offers } = await world.sim.railway.tickets.search(QUERY);
