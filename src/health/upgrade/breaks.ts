@@ -359,7 +359,7 @@ export const BREAKS = {
       ...ofCalls('itineraries', 'ItinerariesApi', removed('timetable availability fareTables'.split(' '))),
       ...ofCalls('operations', 'OperationsApi', removed('join expectBackup'.split(' '))),
       ...ofCalls('orders', 'OrdersApi', removed(['hasTrialFares'])),
-      ...ofCalls('tickets', 'TicketsApi', removed(['recordFares'])),
+      ...ofCalls('tickets', 'RailkvClient > tickets', removed(['recordFares'])),
       ...removedTypes('AuditRecord Availability AvailabilityCursor AvailabilityQuery ChangeFee'),
       ...removedTypes('FareRecordChange FareTableQuery FareTables GroupAvailability HoldOptions'),
       ...removedTypes('JoiningNode LinkOptions LinkRequest LinkResult Price'),
