@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
-import { projectRoot } from '../../cluster/project-root.js';
+import { projectRoot } from '../planted/project-root.js';
 import type { RecordedDisk } from '../recorded-disk.js';
 import type { Sent } from './commands.js';
 
@@ -20,7 +20,7 @@ export interface Recording {
 }
 
 export const recordingsPath = (commit: string): string =>
-  join(projectRoot, `test/cluster/written-by-${commit}/disks.json.br`);
+  join(projectRoot(), `test/cluster/written-by-${commit}/disks.json.br`);
 
 export const recordingsOf = (commit: string): Recording[] =>
   JSON.parse(brotliDecompressSync(readFileSync(recordingsPath(commit))).toString()) as Recording[];

@@ -46,7 +46,7 @@ export class Workshop {
     const copy = join(this.#root, 'sound');
     for (const folder of FOLDERS) cpSync(join(project, folder), join(copy, folder), { recursive: true });
     cpSync(join(project, 'package.json'), join(this.#root, 'package.json'));
-    for (const folder of ['node_modules', 'examples', 'docs'])
+    for (const folder of ['node_modules', 'examples', 'docs', 'test'])
       symlinkSync(join(project, folder), join(this.#root, folder));
     this.sound = new Bench(copy);
     for (const folder of FOLDERS) compileAll(copy, join(copy, folder));
