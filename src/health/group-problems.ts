@@ -110,7 +110,9 @@ function damaged(group: GroupView): Problem[] {
     .map(({ nodeId, status }) => ({
       kind: 'replica-damaged',
       subject: `group ${group.group} on ${nodeId}`,
-      message: `the replica of ${nameOf(group)} on ${nodeId} is corrupt and has stopped, so check that disk and keep its directory: ${status.damage}`,
+      message: status.discarded
+        ? `a recovery has discarded the replica of ${nameOf(group)} on ${nodeId}, which is kept until the group has two voters, so keep that directory`
+        : `the replica of ${nameOf(group)} on ${nodeId} is corrupt and has stopped, so check that disk and keep its directory: ${status.damage}`,
       ...advice({ action: 'wait', until: 'moved', nodes: [nodeId], group: group.group }),
     }));
 }

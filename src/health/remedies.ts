@@ -247,7 +247,7 @@ export class Remedies {
     );
     return (
       placedRange !== undefined &&
-      replicas.some(({ status }) => status.role !== 'damaged' && overlaps(status.range, placedRange))
+      replicas.some(({ status }) => hasSoundRows(status) && overlaps(status.range, placedRange))
     );
   }
 
@@ -309,7 +309,9 @@ const hasVoterOn = ({ replicas }: GroupView, status: GroupStatus, nodeId: string
 
 const hasDataWithout = (group: GroupView, gone: readonly string[]): boolean =>
   group.members.some((id) => !gone.includes(id) && !isCorruptOn(group, id)) ||
-  group.replicas.some(({ nodeId }) => !gone.includes(nodeId) && !isCorruptOn(group, nodeId));
+  group.replicas.some(({ nodeId, status }) => !gone.includes(nodeId) && hasSoundRows(status));
+
+const hasSoundRows = ({ role, discarded }: GroupStatus): boolean => role !== 'damaged' || discarded === true;
 
 /** Returns the status of the sound replica that has the newest configuration, if one responded. */
 function newestOf({ replicas }: GroupView): GroupStatus | undefined {

@@ -9,6 +9,7 @@
 
 import { fail } from '../env/invariant.js';
 import { epochStart, type GroupId, type LogIndex, type ReplicaId, type Term } from '../raft/ids.js';
+import type { GroupLog } from './log/group-log.js';
 import type { LogStore } from './log/log-store.js';
 import { encodeDamage, encodeRecovery, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import type { GroupMeta } from './state/group-meta.js';
@@ -88,6 +89,7 @@ export async function takeOver(
       records: [
         { kind: 'tombstone', value: encodeTombstone(successor) },
         { kind: 'recovery', value: encodeRecovery(group, record) },
+        { kind: 'damage', value: undefined }, // The survivor may be a replica that an earlier recovery has discarded.
       ],
       done,
     }),
@@ -98,6 +100,18 @@ export async function takeOver(
   return { index, record };
 }
 
+/** A sound replica that a recovery has abandoned. A later recovery continues from it if the group's newer replicas are lost too. */
+export interface Discarded {
+  /** As of the replica's last checkpoint. */
+  readonly meta: GroupMeta;
+  readonly log: GroupLog;
+}
+
+/** Every release has stored these words as the damage of a discarded replica, so they must not change. */
+const DISCARDED = 'lost its quorum and was recovered without this replica';
+
+export const isDiscardReason = (reason: string | undefined): boolean => reason?.includes(DISCARDED) === true;
+
 /** Abandons the local replica, if there is one, because the group continues on another node. Its data stays on disk. */
 export async function giveUp(
   log: LogStore,
@@ -106,7 +120,7 @@ export async function giveUp(
   recovery: Omit<Takeover, 'change'>,
 ): Promise<void> {
   const { epoch, id, lostNodes, successor } = recovery;
-  const why = `group ${group} lost its quorum and was recovered without this replica in recovery epoch ${epoch}`;
+  const why = `group ${group} ${DISCARDED} in recovery epoch ${epoch}`;
   await log.setRecords(group, [
     { kind: 'tombstone', value: encodeTombstone(successor) },
     { kind: 'recovery', value: encodeRecovery(group, { epoch, id, lostNodes, takeover: undefined }) },

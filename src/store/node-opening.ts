@@ -9,6 +9,7 @@ import { checkIdentity, OpenIdentity, raiseIncarnation, readIdentity } from './d
 import { PeerBootIds } from './directory/peer-boot-ids.js';
 import { giveUpReserveWhenFull, keepReserve } from './directory/reserve.js';
 import type { Disk, DiskProbe, Engine } from './engine.js';
+import { type Discarded, isDiscardReason } from './group-recovery.js';
 import type { StoreLimits } from './limits.js';
 import { type RecoveredRecords, recoverEntries, recoverRecords } from './log/log-recovery.js';
 import { startLog } from './log/log-start.js';
@@ -45,6 +46,8 @@ export interface NodeParts {
   readonly staging: Staging;
   readonly tombstones: Map<GroupId, ReplicaId>;
   readonly damaged: Set<GroupId>;
+  /** The damaged replicas that are sound, because only a recovery has stopped them. */
+  readonly discarded: Map<GroupId, Discarded>;
   readonly recoveries: Map<GroupId, RecoveryRecord>;
   readonly replicas: readonly RecoveredReplica[];
 }
@@ -141,7 +144,7 @@ async function openSlots(disk: Disk): Promise<SlotFile> {
 
 type Recovered = Pick<
   NodeParts,
-  'log' | 'state' | 'staging' | 'tombstones' | 'damaged' | 'recoveries' | 'replicas'
+  'log' | 'state' | 'staging' | 'tombstones' | 'damaged' | 'discarded' | 'recoveries' | 'replicas'
 >;
 
 class Recovery {
@@ -150,6 +153,7 @@ class Recovery {
   readonly #problems = new Map<GroupId, string>();
   readonly #metas = new Map<GroupId, GroupMeta>();
   readonly #damaged = new Set<GroupId>();
+  readonly #discarded = new Map<GroupId, Discarded>();
   readonly #recoveries = new Map<GroupId, RecoveryRecord>();
   readonly #staging: Staging;
 
@@ -189,7 +193,7 @@ class Recovery {
     const tombstones = this.#tombstones;
     const damaged = this.#damaged;
     const recoveries = this.#recoveries;
-    return { log, state, staging, tombstones, damaged, recoveries, replicas };
+    return { log, state, staging, tombstones, damaged, discarded: this.#discarded, recoveries, replicas };
   }
 
   #makeLog(records: RecoveredRecords): LogStore {
@@ -321,6 +325,10 @@ class Recovery {
         await state.remove(group);
         return undefined;
       case 'damaged':
+        if (isDiscardReason(found.problem)) {
+          const sound = await judge({ ...found, problem: undefined });
+          if (sound.kind === 'live') this.#discarded.set(group, { meta: sound.meta, log: log.group(group) });
+        }
         this.#damaged.add(group);
         log.disown(group);
         return verdict;

@@ -14,7 +14,7 @@ import { createIdentity, type NodeIdentity, readIdentity } from './directory/ide
 import { PeerBootIds } from './directory/peer-boot-ids.js';
 import { keepReserve } from './directory/reserve.js';
 import type { Disk, DiskProbe } from './engine.js';
-import { giveUp, type LogEnd, logEnd, type Takeover, takeOver } from './group-recovery.js';
+import { type Discarded, giveUp, type LogEnd, logEnd, type Takeover, takeOver } from './group-recovery.js';
 import { STORE_LIMITS, type StoreLimits } from './limits.js';
 import { encodeHead, encodeHeadRow, firstChain, HEAD_KEY } from './log/log-layout.js';
 import { startLog } from './log/log-start.js';
@@ -153,7 +153,7 @@ export class NodeStore {
   #refusal(group: GroupId, replica: ReplicaId, range: KeyRange): Refusal | undefined {
     const leastReplica = this.leastReplica(group);
     if (replica < leastReplica) return { kind: 'tombstoned', leastReplica };
-    if (this.parts.damaged.has(group)) return { kind: 'exists' };
+    if (this.parts.damaged.has(group) && !this.discarded.has(group)) return { kind: 'exists' };
     if (this.#splitChildren.has(group)) return { kind: 'overlap', groups: [] };
     const groups = this.overlapping(group, range);
     return groups.length > 0 ? { kind: 'overlap', groups } : undefined;
@@ -228,7 +228,12 @@ export class NodeStore {
     // Nothing is awaited between the check above and this claim, so no other install can take the range.
     state.closeGroup(group);
     state.claim(group, [...state.claimed(group), range]);
-    await log.setRecord(group, 'intent', encodeIntent(group, replica, meta));
+    const intent = encodeIntent(group, replica, meta);
+    // A discarded replica may be the group's only other copy, so it is deleted only in the write that commits the install.
+    if (this.parts.discarded.delete(group)) {
+      await log.removeGroup(group, encodeTombstone(this.leastReplica(group)), intent);
+      this.parts.damaged.delete(group);
+    } else await log.setRecord(group, 'intent', intent);
     try {
       await installRows(this.parts, staged);
     } catch (error) {
@@ -311,6 +316,7 @@ export class NodeStore {
   async removeGroup(group: GroupId, leastReplica: ReplicaId): Promise<void> {
     const least = Math.max(leastReplica, this.leastReplica(group));
     this.parts.tombstones.set(group, least);
+    this.parts.discarded.delete(group);
     this.state.closeGroup(group);
     await this.log.removeGroup(group, encodeTombstone(least));
     await this.state.remove(group);
@@ -349,13 +355,39 @@ export class NodeStore {
     return index;
   }
 
-  /** Permanently abandons the local replica, because the group continues from another node's replica. Its data stays on disk. */
+  /** The replicas that a recovery has abandoned, and that are kept until their groups have two voters again. */
+  get discarded(): ReadonlyMap<GroupId, Discarded> {
+    return this.parts.discarded;
+  }
+
+  /** Makes a discarded replica live in memory, so that it can be read or take over. Only `takeOver` makes that durable. */
+  revive(group: GroupId): void {
+    const { meta, log } = this.discarded.get(group) ?? fail(`group ${group} has no discarded replica here`);
+    this.parts.discarded.delete(group);
+    this.parts.damaged.delete(group);
+    this.log.reown(group, log);
+    this.state.adopt(meta);
+  }
+
+  /** Lets a split create a replica that a tombstone has ruled out. The caller knows that the group has no other replica. */
+  async admit(group: GroupId, replica: ReplicaId): Promise<void> {
+    if (this.leastReplica(group) <= replica) return;
+    await this.log.setRecord(group, 'tombstone', encodeTombstone(replica));
+    this.parts.tombstones.set(group, replica);
+  }
+
+  /** Abandons the local replica, because the group continues from another node's replica. Its data stays on disk. */
   async giveUp(group: GroupId, recovery: Omit<Takeover, 'change'>): Promise<void> {
     const { epoch, id, lostNodes, successor } = recovery;
     const replica = this.log.has(group) ? this.log.group(group).replica : undefined;
     // Set the tombstone before the first await, so that no replica from before the recovery can be created meanwhile.
     this.parts.tombstones.set(group, successor);
     if (replica !== undefined) {
+      if (this.state.has(group))
+        this.parts.discarded.set(group, {
+          meta: this.state.openGroup(group).meta,
+          log: this.log.group(group),
+        });
       this.parts.damaged.add(group);
       this.state.closeGroup(group);
     }

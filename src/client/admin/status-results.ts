@@ -184,6 +184,7 @@ function groupFrom(group: pb.GroupStatus): GroupStatus {
     ...(group.lagging.length > 0 && { lagging: [...group.lagging] }),
     ...(group.pendingSplits.length > 0 && { pendingSplits: group.pendingSplits.map(pendingSplitFrom) }),
     ...(group.behindPlacement && { behindPlacement: true }),
+    ...(group.discarded && { discarded: true }),
     ...(group.spaceRefusal && { spaceRefusal: group.spaceRefusal }),
   };
 }

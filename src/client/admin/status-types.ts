@@ -91,6 +91,8 @@ export interface GroupStatus {
   readonly pendingSplits?: readonly PendingSplit[];
   /** Set on the leader if a recovery has moved the group behind its record in group 0, which therefore ignores its reports. */
   readonly behindPlacement?: true;
+  /** Set if a replica with the role `damaged` is sound, and only a recovery has stopped it. A later recovery can continue from it. */
+  readonly discarded?: true;
 }
 
 /** The paid sales that a recovery of a group may have lost, as one replica stores them until the payments are reconciled. */

@@ -31,19 +31,19 @@ function surveyStore(store: NodeStore, groups: readonly GroupId[]): SurveyedNode
 }
 
 function surveyReplica(store: NodeStore, group: GroupId): SurveyedReplica | undefined {
-  if (!store.state.has(group)) return undefined; // never hosted here, removed, corrupt or partly installed
-  const { meta } = store.state.openGroup(group);
+  const discarded = store.discarded.get(group);
+  if (!discarded && !store.state.has(group)) return undefined; // never hosted here, removed, corrupt or partly installed
+  const { meta, log } = discarded ?? { meta: store.state.openGroup(group).meta, log: store.log.group(group) };
   // An earlier offline recovery appended its configuration change to the log, and the node has not run since to apply it.
   const isRecoveryUnapplied =
     store.recoveries.get(group)?.takeover?.to === meta.replica &&
     !meta.configuration.voters.includes(meta.replica);
-  const { term: lastTerm, index: lastIndex } = store.logEnd(group);
   return {
     group,
     replicaId: meta.replica,
-    role: 'follower',
-    lastTerm,
-    lastIndex,
+    ...(discarded ? { role: 'damaged', discarded: true } : { role: 'follower' }),
+    lastTerm: log.term(log.lastIndex()) ?? 0,
+    lastIndex: log.lastIndex(),
     recoveryEpoch: meta.recoveryEpoch,
     epoch: meta.epoch,
     range: meta.range,
@@ -67,6 +67,7 @@ export async function applyToStores(stores: readonly NodeStore[], plan: Recovery
       if (store.identity.node !== survivor.node) await store.giveUp(group, recovery);
     const kept = stores.find(({ identity }) => identity.node === survivor.node);
     if (kept === undefined) continue;
+    if (survivor.isDiscarded) kept.revive(group);
     const only = { replica: successor, node: survivor.node, learner: false };
     const mayLose = group === PLACEMENT_GROUP && (loss.mayLose || loss.unlessLowered === true);
     const change = encodeTakeover(only, epoch, {

@@ -41,7 +41,8 @@ function moved(
   if (applied && replica !== survivor && (now === undefined || !runs(now) || now.replicaId > successor))
     return [];
   if (now === undefined && isPending) return [];
-  if (now === undefined || !runs(now)) return [`${where} is no longer running`];
+  if (now === undefined || !(runs(now) || (now.discarded && replica.isDiscarded)))
+    return [`${where} is no longer running`];
   if (now.replicaId !== replica.replicaId)
     return [`${where} is replica ${now.replicaId}, the plan says ${replica.replicaId}`];
   if (now.lastTerm === replica.lastTerm && now.lastIndex === replica.lastIndex) return [];

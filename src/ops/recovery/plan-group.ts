@@ -64,6 +64,7 @@ const planned = ({ node, replica }: Survivor): PlannedReplica => ({
   replicaId: replica.replicaId,
   lastTerm: replica.lastTerm,
   lastIndex: replica.lastIndex,
+  ...(replica.discarded && { isDiscarded: true }),
 });
 
 const NEWER_MEMBERS =

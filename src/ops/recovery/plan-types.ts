@@ -8,6 +8,8 @@ export interface PlannedReplica {
   readonly replicaId: ReplicaId;
   readonly lastTerm: number;
   readonly lastIndex: number;
+  /** True if an earlier recovery has stopped the replica. */
+  readonly isDiscarded?: boolean;
 }
 
 /** Takes the keys from `start` to `end` out of a group. The keys are written in hex. */

@@ -10,13 +10,16 @@
 import type { Random } from '../../env/env.js';
 import { type GroupId, recoveryEpochOf } from '../../raft/ids.js';
 import { canElect, keepsLeader } from './loss.js';
-import { planGroup } from './plan-group.js';
+import { losing, planGroup } from './plan-group.js';
 import { planRanges } from './plan-ranges.js';
 import { contradictions } from './plan-refusals.js';
 import type { LedGroup, PlannedGroup, RecoveryPlan } from './plan-types.js';
-import { leaderAmong, type Survey, type Survivor, survivorsOf } from './survey.js';
+import { candidatesOf, leaderAmong, type Survey, type Survivor, survivorsOf } from './survey.js';
 
 export type { RecoveryPlan } from './plan-types.js';
+
+const CHOSEN_LOST =
+  'the replicas of the last recovery are lost, and the group continues from before it: all sales since may be lost';
 
 /** The reasons why no plan can be made, one sentence each. */
 export interface PlanRefusal {
@@ -36,23 +39,30 @@ export function planRecovery(
   const refused = contradictions(survey, lostNodes);
   if (refused.length > 0) return { refused };
   const recoveryEpoch = 1 + latestEpoch(survey);
-  const survivors = survivorsOf(survey);
+  const survivors = new Map(survivorsOf(survey));
+  const nodesBefore = survey.nodes.flatMap((node) => node.lostNodes);
+  const isFurtherLoss = lostNodes.some((node) => !nodesBefore.includes(node));
   const placed = new Map(survey.placed.map((each) => [each.group, each]));
   const takeovers: PlannedGroup[] = [];
   const led: LedGroup[] = [];
-  for (const [group, list] of survivors) {
-    const left = new Set(list.map(({ replica }) => replica.replicaId));
-    const [best] = list;
-    if (best === undefined || canElect(best.replica.configuration, left)) continue;
+  for (const [group, list] of candidatesOf(survey)) {
+    const running = survivors.get(group) ?? [];
+    const left = new Set(running.map(({ replica }) => replica.replicaId));
+    if (running[0] !== undefined && canElect(running[0].replica.configuration, left)) continue;
     // A leader that has enough voters to stay the leader can still commit new entries, so its group must not be recovered.
-    const leader = leaderAmong(list);
+    const leader = leaderAmong(running);
     if (leader !== undefined && keepsLeader(leader.replica.configuration, left)) {
       const { voters, ackQuorum } = leader.replica.configuration;
       const votersLeft = voters.filter((voter) => left.has(voter)).length;
       led.push({ group, leader: leader.node, voters: voters.length, votersLeft, ackQuorum });
-    } else takeovers.push(planGroup(best, list, placed.get(group), recoveryEpoch));
+      continue;
+    }
+    const planned = planGroup(list[0]!, list, placed.get(group), recoveryEpoch);
+    // The replica that the earlier plan has chosen may have taken over and sold. It is gone if it is not the best one now.
+    const isChosenLost = planned.survivor.isDiscarded || (isFurtherLoss && list.length > running.length);
+    takeovers.push(isChosenLost ? losing(planned, CHOSEN_LOST) : planned);
+    survivors.set(group, list);
   }
-  const nodesBefore = survey.nodes.flatMap((node) => node.lostNodes);
   // A takeover records the lost nodes, so a second round for the same disaster need not name them again.
   if (lostNodes.length === 0 && takeovers.length > 0) lostNodes.push(...new Set(nodesBefore.sort()));
   if (lostNodes.length === 0 && takeovers.length > 0)

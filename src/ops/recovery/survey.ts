@@ -18,6 +18,8 @@ export interface SurveyedReplica {
   readonly applied?: number;
   readonly pendingSplits?: readonly PendingSplit[];
   readonly behindPlacement?: true;
+  /** Set if the replica is sound, but an earlier recovery has stopped it. */
+  readonly discarded?: true;
   readonly migratingKeys?: boolean;
   readonly recoveryEpoch: number;
   readonly epoch: Epoch;
@@ -77,11 +79,25 @@ export interface Survivor {
 export const runs = ({ role }: SurveyedReplica): boolean => role !== 'damaged';
 
 /** Returns the running replicas of each group, with the most up-to-date log first. The groups are sorted by id. */
-export function survivorsOf({ nodes }: Survey): ReadonlyMap<GroupId, readonly Survivor[]> {
+export const survivorsOf = (survey: Survey): ReadonlyMap<GroupId, readonly Survivor[]> =>
+  replicasOf(survey, runs);
+
+/** Like `survivorsOf`, but with the discarded replicas of each group of which no replica of a later recovery epoch has survived. */
+export function candidatesOf(survey: Survey): ReadonlyMap<GroupId, readonly Survivor[]> {
+  const all = replicasOf(survey, (replica) => runs(replica) || replica.discarded === true);
+  const current = (list: readonly Survivor[]): Survivor[] =>
+    list.filter(({ replica }) => runs(replica) || replica.recoveryEpoch === list[0]?.replica.recoveryEpoch);
+  return new Map([...all].map(([group, list]) => [group, current(list)]));
+}
+
+function replicasOf(
+  { nodes }: Survey,
+  counts: (replica: SurveyedReplica) => boolean,
+): ReadonlyMap<GroupId, readonly Survivor[]> {
   const found = new Map<GroupId, Survivor[]>();
   for (const { nodeId: node, groups } of nodes)
     for (const replica of groups) {
-      if (!runs(replica)) continue;
+      if (!counts(replica)) continue;
       const list = found.get(replica.group) ?? [];
       list.push({ node, replica });
       found.set(replica.group, list);
@@ -99,12 +115,13 @@ export const leaderAmong = (list: readonly Survivor[]): Survivor | undefined =>
       replica.lastTerm === list[0].replica.lastTerm,
   );
 
-/** Orders replicas by recovery epoch (newest first), then by last term and index as Raft does, and then by node id. */
+/** Orders replicas by recovery epoch (newest first), then by last term and index as Raft does, then a running one first, and then by node id. */
 function furthestFirst(a: Survivor, b: Survivor): number {
   return (
     b.replica.recoveryEpoch - a.replica.recoveryEpoch ||
     b.replica.lastTerm - a.replica.lastTerm ||
     b.replica.lastIndex - a.replica.lastIndex ||
+    Number(runs(b.replica)) - Number(runs(a.replica)) ||
     (a.node < b.node ? -1 : 1)
   );
 }

@@ -284,7 +284,7 @@ async function statusOfGroups(
     const status = groupStatus(core, replica);
     groups.push(request.pendingSplits ? { ...status, pendingSplits: await pendingSplits(replica) } : status);
   }
-  return [...groups, ...damagedStatus(core)];
+  return [...groups, ...(await damagedStatus(core, request))];
 }
 
 function roleOf(replica: HostedReplica): string {
@@ -292,25 +292,35 @@ function roleOf(replica: HostedReplica): string {
   return replica.role === 'preCandidate' ? 'pre-candidate' : replica.role;
 }
 
+/** The part of a status that a stopped replica has too. */
+const storedStatus = ({
+  meta,
+  log,
+  applied,
+}: Pick<HostedReplica, 'meta' | 'log' | 'applied'>): pb.GroupStatus.$Properties => ({
+  replicaId: meta.replica,
+  applied: applied.index,
+  lastIndex: log.lastIndex(),
+  lastTerm: log.term(log.lastIndex()) ?? 0,
+  recoveryEpoch: meta.recoveryEpoch,
+  firstIndex: log.firstIndex(),
+  range: { ...meta.range },
+  epoch: { ...meta.epoch },
+  configuration: encodeConfiguration(meta.configuration),
+  replicas: encodeMembers(meta.members),
+});
+
 function groupStatus(core: AdminCore, replica: HostedReplica): pb.GroupStatus.$Properties {
-  const { meta, raft } = replica;
+  const { raft } = replica;
   const checkpoint = replica.state.meta.applied.index;
   return {
     group: replica.group,
-    replicaId: replica.id,
+    ...storedStatus(replica),
     role: roleOf(replica),
     leaderReplicaId: replica.leader,
     term: replica.term,
     commit: raft.commit,
-    applied: replica.applied.index,
     lastIndex: raft.lastIndex,
-    lastTerm: replica.log.term(replica.log.lastIndex()) ?? 0,
-    recoveryEpoch: meta.recoveryEpoch,
-    firstIndex: replica.log.firstIndex(),
-    range: { ...meta.range },
-    epoch: { ...meta.epoch },
-    configuration: encodeConfiguration(meta.configuration),
-    replicas: encodeMembers(meta.members),
     asleep: replica.asleep,
     dispute: replica.divergence ?? '',
     refusal: (replica.isLeader && replica.group !== 0 && core.checks.blocker(replica)?.message) || '',
@@ -328,8 +338,22 @@ function groupStatus(core: AdminCore, replica: HostedReplica): pb.GroupStatus.$P
   };
 }
 
-function damagedStatus(core: AdminCore): pb.GroupStatus.$Properties[] {
-  return [...core.damaged]
-    .sort(([a], [b]) => a - b)
-    .map(([group, damage]) => ({ group, role: 'damaged', damage }));
+async function damagedStatus(
+  core: AdminCore,
+  request: pb.NodeStatusRequest.$Properties,
+): Promise<pb.GroupStatus.$Properties[]> {
+  const groups: pb.GroupStatus.$Properties[] = [];
+  for (const [group, damage] of [...core.damaged].sort(([a], [b]) => a - b)) {
+    const discarded = core.store.discarded.get(group);
+    const kept = discarded && { ...discarded, group, applied: discarded.meta.applied };
+    const splits = kept && request.pendingSplits ? { pendingSplits: await pendingSplits(kept) } : {};
+    groups.push({
+      group,
+      role: 'damaged',
+      damage,
+      ...(kept && { ...storedStatus(kept), discarded: true }),
+      ...splits,
+    });
+  }
+  return groups;
 }

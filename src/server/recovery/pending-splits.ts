@@ -13,7 +13,7 @@ export async function pendingSplits({
   log,
   meta,
   applied,
-}: HostedReplica): Promise<pb.PendingSplit.$Properties[]> {
+}: Pick<HostedReplica, 'group' | 'log' | 'meta' | 'applied'>): Promise<pb.PendingSplit.$Properties[]> {
   const found: pb.PendingSplit.$Properties[] = [];
   const last = isPlacement(group) ? 0 : log.lastIndex();
   let { confVersion, rangeVersion } = meta.epoch;

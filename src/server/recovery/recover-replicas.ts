@@ -61,9 +61,11 @@ export async function recoverReplicas(
   for (const node of request.lostNodes ?? [])
     if (core.liveness.isReachable(node))
       throw stale(`node ${node}, which the plan declares lost, is reachable from node ${core.config.nodeId}`);
-  for (const order of open) if (!order.isPending) check(core, order, core.host.get(order.group));
+  for (const order of open) if (!order.isPending) check(core, order);
   for (const order of open) if (order.isOldPlan && order.takeOver) await checkOldPlan(core, order);
   let changed = open.filter(({ replica }) => replica > 0).length;
+  // An earlier recovery has given every node a tombstone for the child, also one whose discarded parent still has the child's rows.
+  for (const { group, replica, isPending } of open) if (isPending) await core.store.admit(group, replica);
   for (const order of open) {
     if (order.isPending) await applyTakeovers(core, orders);
     core.registry.recovering.add(order.group);
@@ -172,25 +174,24 @@ function isDone({ store }: RecoveringCore, { group, successor, id, takeOver: tak
 }
 
 /** @throws RailkvError PLAN_STALE */
-function check(
-  core: RecoveringCore,
-  { group, replica, end, successor, epoch }: Order,
-  found?: HostedReplica,
-): void {
+function check(core: RecoveringCore, { group, replica, end, successor, epoch }: Order): void {
   const { store, config } = core;
   const where = `group ${group} on node ${config.nodeId}`;
+  const running = core.host.get(group);
+  // The plan lists a discarded replica only if no newer one has survived.
+  const found = running ?? (replica > 0 ? store.discarded.get(group) : undefined);
   const newer = store.recoveries.get(group);
   if (newer !== undefined && newer.epoch >= epoch)
     throw stale(`${where} took part in recovery epoch ${newer.epoch} already`);
   if (store.leastReplica(group) > successor) throw stale(`${where} has seen newer replicas than the plan's`);
   // A replica that is between two attempts to get its first snapshot does not block the recovery, because only the lost nodes may
   // have had its data. It counts as absent, and is removed. Any other snapshot install makes the plan stale.
-  if (core.installs.isInstalling(group) && (replica > 0 || !core.installs.isWaiting(group)))
+  if (core.installs.isInstalling(group) && (running !== undefined || !core.installs.isWaiting(group)))
     throw stale(`${where} is receiving a snapshot`);
   if (core.agent.isCreating(group)) throw stale(`${where} is being created`);
-  if ((found?.id ?? 0) !== replica)
+  if ((found?.meta.replica ?? 0) !== replica)
     throw stale(
-      `${where} is replica ${found?.id ?? 'none'}, the plan says ${replica === 0 ? 'none' : replica}`,
+      `${where} is replica ${found?.meta.replica ?? 'none'}, the plan says ${replica === 0 ? 'none' : replica}`,
     );
   if (found === undefined) return;
   const now = { term: found.log.term(found.log.lastIndex()) ?? 0, index: found.log.lastIndex() };
@@ -207,7 +208,7 @@ function check(
  */
 async function stopReplica(core: RecoveringCore, order: Order): Promise<HostedReplica | undefined> {
   const replica = core.host.get(order.group);
-  check(core, order, replica);
+  check(core, order);
   if (replica === undefined) return undefined;
   await core.registry.close(replica, new RailkvError('NO_LEADER', ENDING));
   const end = core.store.logEnd(order.group);
@@ -220,7 +221,7 @@ async function stopReplica(core: RecoveringCore, order: Order): Promise<HostedRe
 
 async function takeOver(core: RecoveringCore, order: Order): Promise<void> {
   const { group, successor, epoch, id, lostNodes, unwantedChildren } = order;
-  const running = core.host.get(group);
+  const running = core.host.get(group) ?? revive(core, order);
   const loss = running && order.mayLose ? await lossAtTakeover(core, running, epoch) : undefined;
   const before = await stopReplica(core, order);
   if (before === undefined) throw stale(`node ${core.config.nodeId} has no replica of group ${group}`);
@@ -245,6 +246,14 @@ async function takeOver(core: RecoveringCore, order: Order): Promise<void> {
   );
   const after = core.registry.open(group);
   after.whenApplied(index, () => after.campaign());
+}
+
+/** Starts the discarded replica that the plan has chosen, if there is one. It has no quorum until its takeover. */
+function revive(core: RecoveringCore, order: Order): HostedReplica | undefined {
+  if (!core.store.discarded.has(order.group)) return undefined;
+  check(core, order);
+  core.store.revive(order.group);
+  return core.registry.open(order.group);
 }
 
 /** Group 0 can record a split from the parent's report only while the parent has the version of that split. An old plan has no other way. */

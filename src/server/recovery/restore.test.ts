@@ -1,7 +1,7 @@
 /** Tests which parts of group 0's state a restored cluster gets. */
 import { describe, expect, it } from 'vitest';
-import { salesToWire } from '../../proto/placement-names.js';
-import { LEVEL_OF } from '../../proto/versions.js';
+import { NODE_STATES, salesToWire } from '../../proto/placement-names.js';
+import { FLOOR_LEVEL } from '../../proto/versions.js';
 import type { PlacedGroup } from '../../shard/descriptor.js';
 import { requestFromWire, requestToWire, wantedState } from '../../shard/intent.js';
 import { PlacementState } from '../../shard/placement-state.js';
@@ -15,6 +15,7 @@ type Command = Parameters<typeof apply>[1];
 interface Scene {
   readonly commands?: readonly Command[];
   readonly level?: number;
+  readonly nodes?: typeof BOOTSTRAP.nodes;
   /** The nodes, replicas and ack quorum of the new cluster file. */
   readonly file: readonly [number, number, number];
   /** Changes a group between the snapshot of group 0 and its own. */
@@ -22,10 +23,16 @@ interface Scene {
 }
 
 /** Saves a cluster of four nodes with the defaults 3 and 2, and plans its restore. */
-function restore({ commands = [], level = LEVEL_OF.intents, file, later = (group) => group }: Scene) {
+function restore({
+  commands = [],
+  level = FLOOR_LEVEL,
+  nodes: saved = BOOTSTRAP.nodes,
+  file,
+  later = (group) => group,
+}: Scene) {
   const store = new MemoryBucket();
   const machine = machineOn(store);
-  for (const command of [{ bootstrap: { ...BOOTSTRAP, level } }, ...commands])
+  for (const command of [{ bootstrap: { ...BOOTSTRAP, level, nodes: saved } }, ...commands])
     expect(apply(machine, command, 1).kind).not.toBe('refused');
   machine.flush();
   const [count, defaultReplicas, defaultAckQuorum] = file;
@@ -73,6 +80,20 @@ describe('the voters and the ack quorum', () => {
     });
     const { weakened } = restore({ commands: raised, file: [1, 1, 1] });
     expect(weakened.map(({ group }) => group)).toEqual([0, 1, 2]);
+  });
+
+  it('of group 0 are not reported as weakened if the saved cluster had too few nodes for its wish', () => {
+    const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].map((nodeId) => ({
+      nodeId,
+      peerAddress: `${nodeId}:1`,
+      clientAddress: `${nodeId}:2`,
+      placement: true,
+    }));
+    const commands = ['n4', 'n5'].map((nodeId) => ({
+      setNodeState: { nodeId, state: NODE_STATES.indexOf('decommissioning') },
+    }));
+    expect(restore({ nodes, file: [3, 3, 2] }).weakened).toMatchObject([{ group: 0, saved: { voters: 5 } }]);
+    expect(restore({ nodes, commands, file: [3, 3, 2] }).weakened).toEqual([]);
   });
 
   it('of group 0 stay wanted if the cluster file starts it on fewer nodes', () => {

@@ -19,11 +19,13 @@ import {
   nodeFromWire,
   PLACEMENT_BUCKET,
   type PlacedGroup,
+  type PlacedNode,
   placementGroup,
   withIntent,
 } from '../../shard/descriptor.js';
 import { firstIntent, wantedState } from '../../shard/intent.js';
 import { Loads, placeGroup } from '../../shard/place-group.js';
+import { placementReplicaCount, stayingNodes } from '../../shard/placement-replicas.js';
 import {
   decodeHead,
   encodeHead,
@@ -44,7 +46,13 @@ import { CommandEntry } from '../../store/tickets/commands/command-entry.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../../store/tickets/limits.js';
 import { firstMeta } from '../host/new-group.js';
 import type { NodeConfig } from '../host/node-config.js';
-import { isWeaker, type Replication, RestoredReplication, savedReplication } from './restored-replication.js';
+import {
+  byMajority,
+  isWeaker,
+  type Replication,
+  RestoredReplication,
+  savedReplication,
+} from './restored-replication.js';
 
 /** A group for whose numbers the new cluster has too few nodes. */
 export interface WeakenedGroup {
@@ -138,6 +146,7 @@ export function planRestore(
   const replication = new RestoredReplication(defaultsOf(head), defaultsOf(config), nodes.length);
   const { defaults } = replication;
   const weakened: WeakenedGroup[] = [];
+  const staying = stayingNodes(nodesOf(rows));
   const metaOf = new Map(metas.map((meta) => [meta.group, meta]));
   const groups = groupsOfRows(rows).map((old): PlacedGroup => {
     const meta = metaOf.get(old.group);
@@ -147,7 +156,10 @@ export function planRestore(
       old.group === PLACEMENT_GROUP
         ? replication.ofPlacement(saved, placement.replicas.length)
         : replication.ofGroup(saved);
-    if (isWeaker(restored, saved)) weakened.push({ group: old.group, saved, restored });
+    // Group 0 keeps a wish for more voters than a shrunken cluster has nodes.
+    const had =
+      old.group === PLACEMENT_GROUP ? byMajority(placementReplicaCount(saved.voters, staying)) : saved;
+    if (isWeaker(restored, had)) weakened.push({ group: old.group, saved: had, restored });
     const made = { ackQuorum: restored.ackQuorum, revision, createdAtMs: 0 };
     // Group 0 starts on the nodes that the cluster file names, and the placement driver adds any further voters.
     const fresh =
@@ -228,11 +240,13 @@ const defaultsOf = (from: Pick<NodeConfig, 'defaultReplicas' | 'defaultAckQuorum
   ackQuorum: from.defaultAckQuorum,
 });
 
+const nodesOf = (rows: Rows): PlacedNode[] =>
+  [...rows].flatMap(([key, value]) => (parseRow(key).kind === 'node' ? [decodeNode(value)] : []));
+
 function addressesOf(rows: Rows): string[] {
-  const nodes = [...rows].flatMap(([key, value]) =>
-    parseRow(key).kind === 'node' ? [decodeNode(value)] : [],
-  );
-  return nodes.filter(({ state }) => state !== 'removed').map(({ clientAddress }) => clientAddress);
+  return nodesOf(rows)
+    .filter(({ state }) => state !== 'removed')
+    .map(({ clientAddress }) => clientAddress);
 }
 
 /**

@@ -11,7 +11,7 @@ import { unadoptedRequestOf } from '../host/replica/host-row.js';
 
 export type Replication = Pick<WantedState, 'voters' | 'ackQuorum'>;
 
-const byMajority = (voters: number): Replication => ({ voters, ackQuorum: majorityOf(voters) });
+export const byMajority = (voters: number): Replication => ({ voters, ackQuorum: majorityOf(voters) });
 
 export const isWeaker = (one: Replication, other: Replication): boolean =>
   one.voters < other.voters || one.ackQuorum < other.ackQuorum;

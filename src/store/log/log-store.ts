@@ -178,6 +178,13 @@ export class LogStore {
     this.#evictionOrder = this.#evictionOrder.filter((other) => other !== group);
   }
 
+  /** Takes a log back into use after `disown`. */
+  reown(group: GroupId, log: GroupLog): void {
+    this.#logs.set(group, log);
+    this.#evictionOrder.push(group);
+    this.#memoryBytes += log.memoryBytes;
+  }
+
   setRecord(group: GroupId, kind: RecordKind, value: Uint8Array | undefined): Promise<void> {
     return this.setRecords(group, [{ kind, value }]);
   }
@@ -209,15 +216,18 @@ export class LogStore {
     await this.#slotWrite;
   }
 
-  /** Deletes a group's log and writes a tombstone. Resolves once the entries are deleted too. */
-  async removeGroup(group: GroupId, tombstone: Uint8Array): Promise<void> {
+  /**
+   * Deletes a group's log and writes a tombstone. Resolves once the entries are deleted too.
+   * @param intent marks, in the same write, that a staged snapshot replaces the replica
+   */
+  async removeGroup(group: GroupId, tombstone: Uint8Array, intent?: Uint8Array): Promise<void> {
     this.#removing.add(group);
     await this.#enqueueTask({
       kind: 'remove',
       group,
       records: [
         { kind: 'group', value: undefined },
-        { kind: 'intent', value: undefined },
+        { kind: 'intent', value: intent },
         { kind: 'damage', value: undefined },
         { kind: 'tombstone', value: tombstone },
       ],

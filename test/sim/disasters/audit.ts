@@ -58,7 +58,8 @@ export class Audit {
   #describeLoss({ reference, acknowledgedMs }: Sale, order: Order | undefined): string {
     const place = this.ledger.places.get(reference);
     const where = place && `group ${place.group} sold it at index ${place.index} of term ${place.term}`;
-    const why = place?.survivor === undefined ? 'no plan warned of it' : `${place.survivor} still had it`;
+    const [survivor] = place?.survivors ?? [];
+    const why = survivor === undefined ? 'no plan warned of it' : `${survivor} still had it`;
     return `${reference}, acknowledged at ${acknowledgedMs} ms, is ${order?.state ?? 'missing'}: ${where}, and ${why}`;
   }
 

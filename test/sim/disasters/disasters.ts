@@ -22,6 +22,7 @@ import { NewCluster } from './new-cluster.js';
 import { Operator } from './operator.js';
 import { checkSellers, watchRanges } from './owners.js';
 import { SalesStop } from './sales-stop.js';
+import { NOTICED_MS, SecondLoss } from './second-loss.js';
 import { Services } from './services.js';
 import { Site } from './site.js';
 import type { Story } from './story.js';
@@ -51,8 +52,6 @@ const WAYS = [
   'restore',
 ] as const;
 
-/** The time in which the survivors notice the loss. */
-const NOTICED_MS = 10_000;
 /** The mean pause of a buyer before the loss, and while the operator works. */
 const PAUSE_MS = { busy: 120, quiet: 1_500 };
 
@@ -191,7 +190,17 @@ class DisasterScene extends Scene {
     const salesStop = new SalesStop(site.cluster, story);
     buyers.onOrder = (run, askedMs) => salesStop.check(run, askedMs);
     newCluster.onReplace = () => salesStop.beginRestore();
-    const lostQuorum = new LostQuorum(site, this.#ledger, salesStop, story, random.fork(), this.#folder);
+    const secondLoss = new SecondLoss(site, this.#ledger, story, random.fork());
+    newCluster.onStep = (step) => secondLoss.duringRestore(step);
+    const lostQuorum = new LostQuorum(
+      site,
+      this.#ledger,
+      salesStop,
+      secondLoss,
+      story,
+      random.fork(),
+      this.#folder,
+    );
     if (way === 'images') {
       const pauseMsMax = random.pick([0, 20, 500]);
       await newCluster.takeImages(() => random.between(0, pauseMsMax));
@@ -206,7 +215,17 @@ class DisasterScene extends Scene {
       const lost = site.ids.filter((id) => !site.intact.some((node) => node.id === id));
       if (way === 'placement' && lost.length > 0) await lostQuorum.recoverPlacement(lost);
     }
-    const parts = { site, ledger: this.#ledger, buyers, lostQuorum, newCluster, salesStop, story, random };
+    const parts = {
+      site,
+      ledger: this.#ledger,
+      buyers,
+      lostQuorum,
+      newCluster,
+      salesStop,
+      secondLoss,
+      story,
+      random,
+    };
     await new Operator(parts, upToDateMs, nodes).restoreService();
     if (site.clusterId !== clusterId) this.#changes.client = await site.connect('admin');
     await this.#judge();

@@ -35,8 +35,8 @@ export interface Place extends Entry {
   readonly era: number;
   /** Whether every replica of the key has had the sale since before the latest disaster. */
   isEverywhere?: true;
-  /** A node that had the sale after the latest disaster. */
-  survivor?: string | undefined;
+  /** The nodes that had the sale after the latest disaster, and whose disks still exist. */
+  readonly survivors: Set<string>;
 }
 
 const hasKey = ({ group, meta: { range }, applied }: HostedReplica, key: Uint8Array): boolean =>
@@ -63,7 +63,15 @@ export class Ledger {
       const run = answer.order?.state === 'sold' ? parseOrderReference(reference) : undefined;
       if (run === undefined || this.places.has(reference)) continue;
       const atMs = this.cluster.time.nowMs;
-      this.places.set(reference, { group, index, term, key: keyOf(run), atMs, era: this.#era });
+      this.places.set(reference, {
+        group,
+        index,
+        term,
+        key: keyOf(run),
+        atMs,
+        era: this.#era,
+        survivors: new Set(),
+      });
     }
   }
 
@@ -89,7 +97,7 @@ export class Ledger {
 
   /**
    * Call it just before a recovery changes anything, while all survivors run. A sale that a survivor had before one recovery must
-   * outlast the later ones too.
+   * outlast the later ones too, unless that survivor is lost as well.
    * @param isWarned whether the operator was told that this group may lose sales
    */
   beforeRecovery(isWarned: (group: number) => boolean): void {
@@ -97,8 +105,9 @@ export class Ledger {
     const nodes = this.cluster.live();
     const groups = new Set(nodes.flatMap((node) => node.replicas().map(({ group }) => group)));
     for (const [reference, place] of this.places) {
-      place.survivor ??= nodes.find((node) => node.replicas().some((each) => this.#has(each, place)))?.id;
-      if (place.survivor !== undefined) continue;
+      for (const node of nodes)
+        if (node.replicas().some((each) => this.#has(each, place))) place.survivors.add(node.id);
+      if (place.survivors.size > 0) continue;
       const heirs = [...this.#splits].filter(([child]) => this.#lineage(child).includes(place.group));
       const lineage = this.#lineage(place.group);
       // The warning for group 0 covers a line of which nothing at all is left.
@@ -110,6 +119,10 @@ export class Ledger {
       ];
       if (related.some(isWarned)) this.#excuse(reference);
     }
+  }
+
+  lose(node: string): void {
+    for (const { survivors } of this.places.values()) survivors.delete(node);
   }
 
   /** Call it before a restore to the state at `pointMs`. */
@@ -129,7 +142,7 @@ export class Ledger {
   converged(): void {
     for (const place of this.places.values()) {
       place.isEverywhere = true;
-      place.survivor = undefined;
+      place.survivors.clear();
     }
   }
 

@@ -9,6 +9,7 @@ import type { SeededRandom } from '../seeded-random.js';
 import { NodeClock } from '../virtual-clock.js';
 import type { Ledger } from './ledger.js';
 import type { SalesStop } from './sales-stop.js';
+import type { SecondLoss } from './second-loss.js';
 import type { Site } from './site.js';
 import type { Story } from './story.js';
 
@@ -39,6 +40,7 @@ export class LostQuorum {
     private readonly site: Site,
     private readonly ledger: Ledger,
     private readonly salesStop: SalesStop,
+    private readonly secondLoss: SecondLoss,
     private readonly story: Story,
     private readonly random: SeededRandom,
     private readonly folder: string,
@@ -51,6 +53,7 @@ export class LostQuorum {
   async recover(lost: readonly string[]): Promise<number[]> {
     const { site, story } = this;
     this.#plans += 1;
+    this.#unverified = undefined;
     const file = join(this.folder, `plan-${this.#plans}.json`);
     const plan = (ids: readonly string[]) =>
       site.cli<PlanJson>('recover', 'plan', ...(ids.length > 0 ? ['--lost', ids.join()] : []), '--out', file);
@@ -81,6 +84,7 @@ export class LostQuorum {
     await site.wait(this.random.between(0, 2_000));
     for (const group of warned) this.#warned.add(group);
     this.ledger.beforeRecovery((group) => this.#warned.has(group));
+    this.secondLoss.duringRecovery(groups.map(({ survivor }) => survivor.node));
     if (!(await this.#apply(file))) return [];
     this.salesStop.begin(warned);
     if (this.random.chance(0.15)) {
@@ -117,11 +121,12 @@ export class LostQuorum {
     const { site, random } = this;
     const node = random.pick(site.cluster.live());
     await site.sleep(random.between(10, 120));
+    if (node.lost) return;
     this.story.count('plan: a survivor loses power while it is applied');
     this.story.tell(`${node.id} loses power`);
     node.kill();
     await site.sleep(300);
-    site.start(node);
+    if (!node.lost) site.start(node);
   }
 
   /** Forgets the last plan, because its cluster was replaced. */
@@ -133,9 +138,12 @@ export class LostQuorum {
   async verify(): Promise<boolean> {
     if (this.#unverified === undefined) return true;
     const { code, text } = await this.site.cli('recover', 'verify', this.#unverified);
-    if (code === 0) this.#unverified = undefined;
+    // A plan cannot be verified without one of its nodes. The status then leads on.
+    const isOver =
+      code === 0 || readPlan(this.#unverified).nodes.some((id) => this.site.cluster.node(id).lost);
+    if (isOver) this.#unverified = undefined;
     else this.complaint = text;
-    return code === 0;
+    return isOver;
   }
 
   /** Does what `railkv recover placement` does, but on the simulated disks of the stopped survivors. */

@@ -20,6 +20,8 @@ export class NewCluster {
   readonly formerly: string[] = [];
   /** Called once the buyers of the former cluster have stopped. */
   onReplace: (() => void) | undefined;
+  /** Called after each step that leads to the new cluster. */
+  onStep: ((step: string) => void) | undefined;
   #snapshot: { readonly directory: string; readonly atMs: number } | undefined;
   readonly #images = new Map<SimNode, MemoryDiskImage>();
   #imagedMs = 0;
@@ -67,6 +69,7 @@ export class NewCluster {
       this.ledger.beforeRestore(atMs);
       const nodes = this.site.intact;
       await restoreOnto(cluster, nodes, manifest, files, clusterId);
+      this.onStep?.('before the first start');
       await this.site.startAll();
     });
   }
@@ -115,6 +118,7 @@ export class NewCluster {
     this.onReplace?.();
     this.formerly.push(site.clusterId);
     await restore(`sim-${this.formerly.length}`);
+    this.onStep?.('during the first elections');
     await site.wait(3_000);
     const read = await site.driver.drive(attempt(old.tickets.run(MAIN_RUNS[0]!, { timeoutMs: 10_000 })));
     if (!(read instanceof RailkvError))
@@ -123,5 +127,6 @@ export class NewCluster {
     await this.services?.start(this.formerly);
     await buyers.connect();
     buyers.start();
+    this.onStep?.('before the reconciliation');
   }
 }

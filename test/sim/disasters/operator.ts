@@ -8,6 +8,7 @@ import type { Ledger } from './ledger.js';
 import type { LostQuorum } from './lost-quorum.js';
 import type { NewCluster } from './new-cluster.js';
 import type { SalesStop } from './sales-stop.js';
+import type { SecondLoss } from './second-loss.js';
 import type { Site } from './site.js';
 import { attempt, type Story } from './story.js';
 import { importRuns } from './timetable.js';
@@ -21,7 +22,7 @@ interface Problem {
 
 /** The operator waits this long between two looks at the status. */
 const LOOK_MS = 4_000;
-const LOOKS_MAX = 30;
+const LOOKS_MAX = 45;
 /** The operator gives the cluster up only if the status has asked for that this often in a row. */
 const RESTORE_LOOKS = 3;
 
@@ -32,6 +33,7 @@ export interface OperatorParts {
   readonly lostQuorum: LostQuorum;
   readonly newCluster: NewCluster;
   readonly salesStop: SalesStop;
+  readonly secondLoss: SecondLoss;
   readonly story: Story;
   readonly random: SeededRandom;
 }
@@ -59,6 +61,7 @@ export class Operator {
   async restoreService(): Promise<void> {
     const { site, lostQuorum, story } = this.parts;
     for (let looks = 0; looks < LOOKS_MAX; looks += 1) {
+      const isSettled = this.parts.secondLoss.isSettled;
       const steps = await this.#look();
       const recovery = steps.find(({ action }) => action === 'recover');
       const gone = steps.flatMap((step) => (step.action === 'restore' ? [step.group] : []));
@@ -67,7 +70,7 @@ export class Operator {
         this.#isReconciled = false;
         await this.#giveUp(await lostQuorum.recover(recovery.nodes));
       } else if (this.#restoreLooks >= RESTORE_LOOKS) await this.#giveUp(gone);
-      else if (gone.length === 0 && (await this.#finish(steps))) return await this.#import();
+      else if (gone.length === 0 && (await this.#finish(steps)) && isSettled) return await this.#import();
       await site.wait(LOOK_MS);
     }
     story.fail(

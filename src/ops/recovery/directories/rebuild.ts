@@ -64,6 +64,8 @@ export interface Rebuilt {
 /** @throws CommandFailed PLAN_REFUSED, NEWER_FORMAT */
 export async function rebuild(parts: ReplayParts, input: RebuildInput): Promise<Rebuilt> {
   checkOneHistory(input.stores, input.lost);
+  // A replica that an earlier recovery has discarded ranks below the replicas of that recovery, so it is used only without them.
+  for (const store of input.stores) for (const group of [...store.discarded.keys()]) store.revive(group);
   return await inScratch(parts, (env, engine) => new Rebuild(parts, input, env, engine).run());
 }
 

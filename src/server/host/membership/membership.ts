@@ -75,6 +75,11 @@ export class Membership {
     this.#damaged.set(group, replica);
   }
 
+  /** Records that a replica of the group runs again, which ends a discarded one. */
+  opened(group: GroupId): void {
+    this.#damaged.delete(group);
+  }
+
   isRemoving(group: GroupId): boolean {
     return this.#removing.has(group);
   }
@@ -96,7 +101,8 @@ export class Membership {
     // A node has at most one replica of a group, so a message for a newer replica id means that the local, older replica was
     // removed. Delete it only if the message is from a leader. A candidate's message can be ignored, because a replica without a
     // leader asks other nodes anyway whether it is still a member.
-    if (here > 0) {
+    // A replica that a recovery has discarded stays until its successor's snapshot has arrived, because the leader may be lost before.
+    if (here > 0 && !store.discarded.has(group)) {
       if (leads) this.remove(group, to - 1);
       return;
     }
@@ -216,6 +222,7 @@ export class Membership {
       return;
     }
     if (here > last || this.#removing.has(group) || this.#stopped) return;
+    if (hosted === undefined && this.installs.isInstalling(group)) return; // The install replaces the discarded replica.
     env.log.info({ group, replica: here }, 'replica was removed from its group');
     this.#startDeletion(group, hosted, last);
   }

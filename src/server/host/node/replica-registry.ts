@@ -44,6 +44,7 @@ export class ReplicaRegistry {
     const { meta } = state;
     const common = { meta, state, log: store.log.group(group), host, priority: this.#priority(meta) };
     this.damaged.delete(group);
+    this.node.membership.opened(group);
     const replica = isPlacement(group) ? this.#openPlacement(common) : this.#openTickets(common);
     host.add(replica);
     return replica;
