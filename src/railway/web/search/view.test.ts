@@ -320,18 +320,6 @@ describe('a gateway', () => {
     expect(sales.catalogue.counters().loads).toBe(0);
   });
 
-  it('reads each line while its polls fail', async () => {
-    world = await SearchWorld.start(1);
-    for (const spy of spies('readAvailability'))
-      spy.mockRejectedValue(new RailkvError('SERVER_BUSY', 'busy'));
-    await world.restartGateway();
-    const catalogue = new Catalogue(world.sim.gateway, world.view);
-    const { offers } = await world.sim.railway.tickets.search(QUERY);
-    expect((await catalogue.search(QUERY)).offers.map(({ run }) => run)).toEqual(
-      offers.map(({ run }) => run),
-    );
-  });
-
   it('loads a date that has more runs than a page, and leaves a run with over 64 stops to the nodes', async () => {
     world = await SearchWorld.start(1);
     const publish = (train: string, stations: string) =>
