@@ -274,15 +274,15 @@ it('the CLI reports a recovery or a restore that the payment service has not rec
   expect([code, JSON.parse(out).restore]).toEqual([5, { from: 'former', reconciled: false }]);
 });
 
-it('the CLI says that the stop remains if the payment service is too old to end it', async () => {
+it('the CLI says that the stop remains if the payment service has not noticed the recovery', async () => {
   const { cluster, group } = await recovered();
-  const oldService = (client: RailkvClient): void => {
+  const unaware = (client: RailkvClient): void => {
     client.payments.reconcile = async function* (_?: ReconcileOptions) {
       yield { compared: 3, differences: [] };
     };
   };
-  const { code, err } = await runOn(cluster, 'payments reconcile --single-copy', { alter: oldService });
+  const { code, err } = await runOn(cluster, 'payments reconcile --single-copy', { alter: unaware });
   expect(code).toBe(5);
   expect(err).toContain(`the sale stays stopped in group ${group}`);
-  expect(err).toContain('upgrade the services');
+  expect(err).toContain('has not noticed that recovery');
 });

@@ -214,23 +214,6 @@ describe('an itinerary', () => {
     await office.pass(10_000);
     expect(statesOf(await office.orders.get(reference))).toEqual(['G1 sold', 'D1 sold']);
   });
-
-  scene('is refused whole by a service that does not know its fields', async (office) => {
-    const { orders } = office.services;
-    const place = orders.place.bind(orders);
-    vi.spyOn(orders, 'place').mockImplementation((caller, request, byMs) =>
-      place(caller, { ...request, itinerary: null, waitlist: null, change: null }, byMs),
-    );
-    vi.spyOn(orders, 'quoteChange').mockRejectedValue(new RailkvError('NOT_IMPLEMENTED', 'unknown method'));
-    for (const call of [
-      () => office.orders.placeItinerary(TRIP),
-      () => office.orders.placeWaiting({ choices: TRIP.legs, passengers }),
-      () => office.orders.quoteChange('jinghu/G3/2026-12-02/k', ride('G1', 0, 1)),
-      () => office.orders.change('jinghu/G3/2026-12-02/k', { toPay: 0, back: 0 }, ride('G1', 0, 1)),
-    ])
-      expect(await refusalOf(call())).toMatchObject({ reason: 'VERSION_TOO_OLD' });
-    expect(await office.free('G1', 'D1')).toEqual([5, 5]);
-  });
 });
 
 scene("an agency changes its customer's ticket, and the service maps that customer once", async (office) => {

@@ -360,7 +360,7 @@ it.each([
 
 it('still shows the direct trains if connections cannot be searched', async () => {
   vi.spyOn(sim.services.itineraries, 'plan').mockRejectedValue(
-    new RailkvError('NOT_IMPLEMENTED', 'an older service'),
+    new RailkvError('NOT_IMPLEMENTED', 'this process runs no order service'),
   );
   vi.spyOn(sim.view.fares, 'transferRules', 'get').mockReturnValue(undefined);
   const visitor = new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity));

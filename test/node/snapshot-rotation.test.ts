@@ -2,10 +2,12 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { sampleCluster } from '../../src/cli/testing/samples.js';
-import { type ClusterApi, RailkvError, type Route } from '../../src/client/index.js';
+import type { ClusterApi, Route } from '../../src/client/index.js';
+import { LogGap } from '../../src/ops/backup/log/log-reading.js';
+import { LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { SCRATCH_FOLDER } from '../../src/ops/backup/manifest.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { pb } from '../../src/proto/index.js';
@@ -27,6 +29,9 @@ beforeAll(async () => {
 let parent: string;
 let saves = 0;
 beforeEach(() => {
+  // The recorded groups have no logs, so each snapshot is saved without a consistent cut.
+  vi.spyOn(LogTail.prototype, 'begin').mockResolvedValue(new Map());
+  vi.spyOn(LogTail.prototype, 'round').mockRejectedValue(new LogGap('the test has no logs'));
   parent = mkdtempSync(join(tmpdir(), 'railkv-keep-'));
 });
 afterEach(() => rmSync(parent, { recursive: true }));
@@ -39,7 +44,7 @@ function save(keep: string, beforeGroup: (group: number) => void = () => {}, day
   const cluster: Partial<ClusterApi> = {
     describe: async () => sampleCluster,
     nodes: async () => sampleCluster.nodes,
-    mark: () => Promise.reject(new RailkvError('VERSION_TOO_OLD', 'the cluster level is too low')),
+    mark: async () => new pb.MarkResponse({ nodes: ['n1'] }),
     routes: async () => [route],
     async *exportReplica(_node, group) {
       beforeGroup(group);

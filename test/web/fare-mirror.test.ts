@@ -43,8 +43,6 @@ const runOf = (line: string, date: string): PricedRun => ({
 
 interface Service {
   readonly tables: FareTables;
-  /** True if the process behaves like release 0.5. */
-  readonly isOld: boolean;
   tariff: Tariff;
 }
 
@@ -80,7 +78,7 @@ class Scene {
     return { fares: { ...NO_FARES, feed }, rules: { ...DEFAULT_RULES, minTransfer: amount } };
   }
 
-  async start(amount: number, isOld = false): Promise<this> {
+  async start(amount: number): Promise<this> {
     await this.clock.advance(1);
     const reach = (line: string): void => {
       if (line === this.lineDown) throw new RailkvError('UNREACHABLE', 'no replica responds');
@@ -114,7 +112,7 @@ class Scene {
       new Pricing(new FakeTimetable()),
       this.clock,
     );
-    this.services.push({ tables, isOld, tariff: this.tariff(amount) });
+    this.services.push({ tables, tariff: this.tariff(amount) });
     return this;
   }
 
@@ -143,11 +141,8 @@ class Scene {
     const service = this.services[this.#turn % this.services.length];
     if (service === undefined) throw this.away;
     this.counts.asked += runs.length;
-    const asked = runs.map((each) =>
-      service.isOld ? { run: each.run } : { ...each, classes: [...each.classes!] },
-    );
+    const asked = runs.map((each) => ({ ...each, classes: [...each.classes!] }));
     const response = await service.tables.read(asked, service.tariff, {});
-    if (service.isOld) response.contentHash = '';
     this.counts.sent += response.tables?.filter(({ fares }) => fares).length ?? 0;
     return fareTablesFrom(pb.FareTablesResponse.decode(pb.FareTablesResponse.encode(response).finish()));
   }
@@ -198,27 +193,19 @@ it('fares and rules stay while no service responds, and a restart reloads nothin
   expect(scene.mirror.transferRules).toBe(rules);
 });
 
-it.each([false, true])(
-  'a reload of the files and a restart both bring new fares (release 0.5: %s)',
-  async (isOld) => {
-    const scene = await new Scene().start(100, isOld);
-    await scene.pass(2);
-    scene.services[0]!.tariff = scene.tariff(300);
-    await scene.pass(1);
-    expect(scene.amounts).toEqual([300]);
-    scene.services = [];
-    await (await scene.start(500, isOld)).pass(6);
-    expect([scene.amounts, scene.mirror.transferRules?.minTransfer]).toEqual([[500], 500]);
-  },
-);
+it('a reload of the files and a restart both bring new fares', async () => {
+  const scene = await new Scene().start(100);
+  await scene.pass(2);
+  scene.services[0]!.tariff = scene.tariff(300);
+  await scene.pass(1);
+  expect(scene.amounts).toEqual([300]);
+  scene.services = [];
+  await (await scene.start(500)).pass(6);
+  expect([scene.amounts, scene.mirror.transferRules?.minTransfer]).toEqual([[500], 500]);
+});
 
-it.each([
-  [false, false],
-  [true, true],
-  [true, false],
-  [false, true],
-])('two services with different files cause no reloads (release 0.5: %s, %s)', async (first, second) => {
-  const scene = await (await new Scene().start(100, first)).start(300, second);
+it('two services with different files cause no reloads', async () => {
+  const scene = await (await new Scene().start(100)).start(300);
   await scene.pass(5);
   const [counts, rules] = [{ ...scene.counts }, scene.mirror.transferRules];
   await scene.pass(90);
@@ -230,18 +217,15 @@ it.each([
   expect(scene.amounts).toEqual([100]);
 });
 
-it.each([false, true])(
-  'a line that does not respond holds up no other line (release 0.5: %s)',
-  async (isOld) => {
-    const scene = await new Scene().start(100, isOld);
-    scene.lineDown = 'hill';
-    await scene.pass(5);
-    expect(scene.runs.filter(({ fares }) => fares)).toEqual(scene.runs.slice(DATES.length));
-    scene.lineDown = '';
-    await scene.pass(17);
-    expect(scene.amounts).toEqual([100]);
-  },
-);
+it('a line that does not respond holds up no other line', async () => {
+  const scene = await new Scene().start(100);
+  scene.lineDown = 'hill';
+  await scene.pass(5);
+  expect(scene.runs.filter(({ fares }) => fares)).toEqual(scene.runs.slice(DATES.length));
+  scene.lineDown = '';
+  await scene.pass(17);
+  expect(scene.amounts).toEqual([100]);
+});
 
 it('runs that the timetable does not list are read from the nodes', async () => {
   const scene = await new Scene().start(100);

@@ -338,19 +338,12 @@ describe('a gateway', () => {
     expect(offers.map(({ run }) => run.train)).toContain('ring');
   });
 
-  it.each([512, 128])('follows a sale window of 180 days at nodes that accept %i dates', async (datesMax) => {
+  it('follows a sale window of 180 days', async () => {
     world = await SearchWorld.start(1, { nodes: 1, replicas: 1, ackQuorum: 1 });
-    const { tickets } = world.sim.cluster.nodes[0]!.services;
-    const read = tickets.readAvailability.bind(tickets);
-    vi.spyOn(tickets, 'readAvailability').mockImplementation((caller, request, deadlineMs) =>
-      request.dates!.length > datesMax
-        ? Promise.reject(new RailkvError('INVALID_REQUEST', 'too many dates'))
-        : read(caller, request, deadlineMs),
-    );
     const dates = datesFrom('2026-12-02', 180);
     await publishOn(dates);
     await world.sleep(20_000);
-    expect(world.view.status.dates).toBeGreaterThanOrEqual(Math.min(180, datesMax - 4));
+    expect(world.view.status.dates).toBeGreaterThanOrEqual(180);
     await world.warm({ ...QUERY, date: dates[170]! });
     expect(world.view.status.ageMs).toBeLessThan(2_000);
   });
