@@ -70,8 +70,7 @@ export class RailwayProcesses {
       directory,
       '--listen',
       `127.0.0.1:${port}`,
-      '--fault-rate',
-      String(trouble),
+      ...(trouble > 0 ? ['--fault-rate', String(trouble)] : []),
     ];
     return this.#process('bank', ['payments', 'sandbox', ...flags], responds(`${address}/pay/none`));
   }
