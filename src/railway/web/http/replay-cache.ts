@@ -46,10 +46,12 @@ export class ReplayCache {
   offer(url: string, route: string, { status, headers, body }: SentResponse): void {
     const isPublic = /^public, max-age=[1-9]/.test(String(headers['cache-control']));
     if (status !== 200 || !isPublic || 'vary' in headers || 'set-cookie' in headers) return;
-    const isWhole = body instanceof Uint8Array && body.length === Number(headers['content-length']);
-    if (!isWhole || body.length > BODY_BYTES_MAX) return;
+    if (!(body instanceof Uint8Array) || body.length > BODY_BYTES_MAX) return;
+    // Hono's adapter lets Node.js add the length of a body that it sends in one piece.
+    const all = { 'content-length': body.length, ...headers };
+    if (Number(all['content-length']) !== body.length) return;
     if (this.#entries.has(url))
-      this.#entries.set(url, { route, headers: Object.entries(headers).flat().map(String), body });
+      this.#entries.set(url, { route, headers: Object.entries(all).flat().map(String), body });
     else if (this.#entries.size < URLS_MAX) this.#entries.set(url, 'seen once');
   }
 }
