@@ -173,9 +173,9 @@ describe('a webhook', () => {
   it('with an endless response is read only up to a limit', async () => {
     let sent = 0;
     const address = await receiver((_, response) => {
-      const more = (): void => {
+      const more = (error?: Error | null): void => {
         sent += 1;
-        if (!response.destroyed) response.write(Buffer.alloc(16_384), more);
+        if (!error) response.write(Buffer.alloc(16_384), more);
       };
       response.on('error', () => {});
       more();
