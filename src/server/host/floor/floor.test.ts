@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { VERSIONS } from '../../../proto/versions.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import { testEnv } from '../../../store/testing/world.js';
@@ -31,7 +31,7 @@ function nodeAt(level: number) {
     if (refusal === undefined) reachable.add(nodeId);
     return refusal?.reason;
   };
-  return { time, floor, replica, reachable, greet, raised: () => floor.raise(view)?.raiseLevel?.level };
+  return { env, time, floor, replica, reachable, greet, raised: () => floor.raise(view)?.raiseLevel?.level };
 }
 
 describe('a cluster below the floor', () => {
@@ -67,6 +67,17 @@ describe('a cluster below the floor', () => {
     expect(floor.blocker()).toContain('railkv level release');
     reachable.delete('n2');
     expect([floor.yieldsLeadership, raised()]).toEqual([false, 31]);
+  });
+
+  it('logs the next step once', () => {
+    const { env, floor, greet } = nodeAt(30);
+    const warn = vi.spyOn(env.log, 'warn');
+    greet('n2', '0.9');
+    floor.sweep();
+    floor.sweep();
+    expect(warn.mock.calls).toEqual([
+      [{ reason: expect.stringContaining('railkv level release') }, expect.any(String)],
+    ]);
   });
 });
 

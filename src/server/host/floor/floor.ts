@@ -23,6 +23,7 @@ export interface FloorNode extends Pick<NodeView, 'env' | 'view' | 'liveness'> {
 
 export class Floor {
   readonly #startedMs: number;
+  #loggedBlocker: string | undefined;
 
   constructor(
     private readonly node: FloorNode,
@@ -68,6 +69,14 @@ export class Floor {
     return this.yieldsLeadership
       ? `the cluster is at level ${level}, and this release needs level ${FLOOR_LEVEL}: run railkv level release, and continue the upgrade when railkv status shows that level`
       : `the cluster is rising from level ${level} to ${FLOOR_LEVEL}: start a majority of the nodes, and wait a few seconds`;
+  }
+
+  /** Called about once a second. It logs each new blocker, because an operator who has just started the node reads its log first. */
+  sweep(): void {
+    const blocker = this.blocker();
+    if (blocker !== undefined && blocker !== this.#loggedBlocker)
+      this.node.env.log.warn({ reason: blocker }, 'the cluster level is too low for this release');
+    this.#loggedBlocker = blocker;
   }
 
   /** Whether nodes of release 0.9 run the cluster below the floor. They can sell there and this node cannot, so they must lead. */

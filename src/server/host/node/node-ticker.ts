@@ -123,6 +123,7 @@ export class NodeTicker {
     membership.queryMembership(nowMs);
     leaveJointWithoutLostNodes(this.core.host.replicas(), this.core.view);
     this.core.requests.sweep();
+    this.core.floor.sweep();
     this.core.groupUpgrades.sweep();
     this.core.keySweeps.findGroups();
     this.core.logReaders.sweep(nowMs);
