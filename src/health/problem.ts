@@ -29,6 +29,8 @@ export const PROBLEM_KINDS = [
   'network-partition',
   'node-overloaded',
   'low-disk',
+  'table-corrupt',
+  'erasure-overdue',
   'disk-full',
   'writes-refused',
   'cache-too-small',

@@ -81,6 +81,16 @@ describe('the status of a cluster', () => {
     expect(stdout).toMatch(/n2 has deleted audit records up to 2027-01-02/);
   });
 
+  it('reports a corrupt table with its step, and a missed deadline of an erasure', async () => {
+    const nodes = {
+      ...all,
+      n2: { ...all.n2!, corruptTable: 'in the table 7.ldb, a block is corrupt', erasureOverdueSinceMs: 0 },
+    };
+    expect(await kindsOf(nodes)).toEqual(['table-corrupt n2', 'erasure-overdue n2']);
+    const { stdout, code } = await runWith(['status'], apisOf(nodes));
+    expect([code, stdout]).toEqual([EXIT.attention, expect.stringContaining('railkv node decommission n2')]);
+  });
+
   it('notes a limit of open files that lowers the client connections', async () => {
     const loweredConnections = { configured: 1_024, allowed: 457, openFilesLimit: 1_024 };
     const nodes = { ...all, n2: { ...all.n2!, loweredConnections } };

@@ -9,6 +9,7 @@ import { type ClusterView, clusterLevel, type NodeView } from './cluster-view.js
 import { loweredConnections } from './connections.js';
 import { gatewayCredentialProblems, nodeCredentialProblems } from './credentials.js';
 import { shortOfSpace } from './disk-space.js';
+import { erasureProblems } from './erasure.js';
 import { groupProblems } from './group-problems.js';
 import { leaderZoneProblems } from './leader-zones.js';
 import { levelHoldNotes } from './level-hold.js';
@@ -76,6 +77,7 @@ export const problemsOf = (view: SalesView, placement?: PlacementStatus): Proble
   ...gatewayCredentialProblems(view),
   ...withdrawalProblems(view),
   ...auditLogProblems(view),
+  ...erasureProblems(view),
   ...outboxProblems(view),
   ...backupProblems(view),
   ...overloadNotes(view),

@@ -60,6 +60,12 @@ export interface Engine {
   sizeOf(range: BoundedRange): Promise<number>;
   /** Frees the disk space of deleted rows in the range. Reads and writes continue meanwhile. */
   compact(range: BoundedRange): Promise<void>;
+  /**
+   * Verifies the database's files, and describes the first corrupt one. A compaction that reads such a file fails every later write.
+   * An engine without real files does not implement it.
+   * @param verifiedWithinMs a file is skipped if it has passed this recently
+   */
+  corruptFile?(verifiedWithinMs: number): Promise<string | undefined>;
   close(): Promise<void>;
 }
 

@@ -420,9 +420,15 @@ export class NodeStore {
       pieceBytes: guard.pieceBytes,
       mayStep: (fraction) => guard.mayStep(from + size * fraction),
     });
-    if (!(await state.compact(part(0, share)))) return false;
+    const isComplete = await state.compact(part(0, share));
+    if (!isComplete && state.corruptFile === undefined) return false;
     await this.log.cleaned();
-    return await log.compact(part(share, 1 - share));
+    return (await log.compact(part(share, 1 - share))) && isComplete;
+  }
+
+  /** Describes a corrupt table that keeps a database from being compacted. */
+  get corruptTable(): string | undefined {
+    return this.#reclaimers.find(({ corruptFile }) => corruptFile !== undefined)?.corruptFile;
   }
 
   /** The disk usage as of the reclaimers' last check. */

@@ -41,6 +41,8 @@ const ALL: BoundedRange = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 const CHECK_INTERVAL_MS = 60_000;
 /** The most that is compacted in one step, unless the disk is full. */
 const PIECE_BYTES = 16 << 20;
+/** A compaction that only frees space trusts a file for this long after its check, because a check reads the whole database. */
+const VERIFIED_MS = 6 * 3_600_000;
 const AGAIN_MS = 15 * 60_000;
 /** The pause after each step, as a multiple of the time that the step took. */
 const REST = 4;
@@ -55,6 +57,8 @@ export class Reclaimer {
   reclaimedBytes = 0;
   /** The size of the database on disk as of the last check. */
   diskBytes = 0;
+  /** Describes the corrupt file that the last check has found. Nothing is compacted beside it. */
+  corruptFile: string | undefined;
   #nextCheckMs = 0;
   #running: Promise<void> | undefined;
   #stopped = false;
@@ -104,7 +108,7 @@ export class Reclaimer {
     if (this.#running !== undefined || this.#stopped || full.passesLeft === 0 || nowMs < full.nextMs) return;
     full.passesLeft -= 1;
     // The pieces are as large as possible, because each step flushes the write buffer.
-    this.#running = this.#compactAll(guard.pieceBytes, guard)
+    this.#running = this.#compactAll(guard.pieceBytes, guard, VERIFIED_MS)
       .then((freedBytes) => {
         if (freedBytes === undefined) full.passesLeft += 1; // It has ended early, so it does not count.
         full.pauseMs = freedBytes ? FULL_PAUSE_MS : Math.min(2 * full.pauseMs, FULL_PAUSE_MS_MAX);
@@ -123,7 +127,7 @@ export class Reclaimer {
   async compact(guard: SpaceGuard): Promise<boolean> {
     while (this.#running !== undefined) await this.#running;
     if (this.#stopped) return false;
-    const pass = this.#compactAll(Math.min(PIECE_BYTES, guard.pieceBytes), guard).finally(() => {
+    const pass = this.#compactAll(Math.min(PIECE_BYTES, guard.pieceBytes), guard, 0).finally(() => {
       this.#running = undefined;
     });
     this.#running = pass.then(
@@ -158,7 +162,7 @@ export class Reclaimer {
     }
     const found = [...this.#deleted].filter(([, { isMost }]) => isMost);
     const deleted = found.reduce((sum, [, { bytes }]) => sum + bytes, 0);
-    if (deleted < this.parts.worthBytes) return;
+    if (deleted < this.parts.worthBytes || !(await this.#isSound(VERIFIED_MS))) return;
     for (const range of joined(found.flatMap(([, { ranges }]) => ranges)))
       for await (const piece of piecesOf(this.parts.engine, range, Math.min(PIECE_BYTES, guard.pieceBytes))) {
         if (!(await guard.mayStep(0)) || this.#stopped) return;
@@ -172,10 +176,22 @@ export class Reclaimer {
     this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows reclaimed');
   }
 
+  async #isSound(verifiedWithinMs: number): Promise<boolean> {
+    const found = await this.parts.engine.corruptFile?.(verifiedWithinMs);
+    if (found !== undefined && found !== this.corruptFile)
+      this.parts.env.log.error({ why: found }, 'compactions stopped, because a table is corrupt');
+    this.corruptFile = found;
+    return found === undefined;
+  }
+
   /** @returns the freed bytes, or undefined if the pass ended early */
-  async #compactAll(pieceBytes: number, guard: SpaceGuard): Promise<number | undefined> {
+  async #compactAll(
+    pieceBytes: number,
+    guard: SpaceGuard,
+    verifiedWithinMs: number,
+  ): Promise<number | undefined> {
     const { engine } = this.parts;
-    if (!(await guard.mayStep(0))) return undefined;
+    if (!(await guard.mayStep(0)) || !(await this.#isSound(verifiedWithinMs))) return undefined;
     // Compacting an empty range only flushes the write buffer, whose rows `sizeOf` does not count.
     await engine.compact({ gte: ALL.lt, lt: ALL.lt });
     this.diskBytes = await engine.sizeOf(ALL);

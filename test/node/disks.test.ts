@@ -6,6 +6,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
+import { changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask, OPERATOR } from '../sim/operators.js';
 import { LINE, purchase, RUN } from '../sim/sample-commands.js';
@@ -53,6 +54,17 @@ describe('a disk that fills', () => {
     await caughtUp(short);
     short.disk.capacityBytes = short.disk.usedBytes + 10 * MIB;
     await cluster.until(() => !short.running.core.disk.low, 'there is room again');
+  });
+
+  it('refuses a replica that an operator moves to it, with that cause', async () => {
+    await withTrain({ nodes: 4, limits: { lowDiskBytes: MIB } });
+    const short = cluster.nodes.find((node) => node.replica(group) === undefined)!;
+    short.disk.capacityBytes = short.disk.usedBytes + MIB / 2;
+    await cluster.run(5_000);
+    await expect(changeGroup(cluster, group, move(leader().id, short.id))).rejects.toMatchObject({
+      reason: 'NODE_STATE_CONFLICT',
+      message: expect.stringContaining('less free disk space than limits.lowSpace'),
+    });
   });
 
   it('ends its node with a final log line at the first failed write, and the node recovers once there is space', async () => {

@@ -115,8 +115,8 @@ export class ClusterCalls implements ClusterApi {
     const address = await this.#address(node, deadline);
     const attempt = deadline.attempt(this.context.metadata);
     for await (const each of this.context.transport.serverStream(address, ADMIN.compact, {}, attempt)) {
-      const { percent, done, complete, freedBytes, diskBytes } = each;
-      yield { percent, done, complete, freedBytes, diskBytes };
+      const { percent, done, complete, freedBytes, diskBytes, corruptTable } = each;
+      yield { percent, done, complete, freedBytes, diskBytes, ...(corruptTable && { corruptTable }) };
     }
   }
 

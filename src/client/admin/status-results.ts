@@ -110,6 +110,10 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     ...(status.gateways.length > 0 && { gateways: status.gateways.map(gatewayFrom) }),
     ...(status.unpaidAgencies.length > 0 && { unpaidAgencies: [...status.unpaidAgencies] }),
     ...(status.memoryWarning ? { memoryWarning: status.memoryWarning } : {}),
+    ...(status.corruptTable ? { corruptTable: status.corruptTable } : {}),
+    ...(typeof status.erasureOverdueSinceMs === 'number' && {
+      erasureOverdueSinceMs: status.erasureOverdueSinceMs,
+    }),
     ...(status.auditCut && {
       auditCut: { untilMs: status.auditCut.untilMs, limitBytes: status.auditCut.limitBytes },
     }),

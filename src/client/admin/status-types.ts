@@ -245,6 +245,10 @@ export interface NodeStatus {
   };
   /** Absent unless the memory is too small for the node or its cache. It includes the remedy. */
   readonly memoryWarning?: string;
+  /** Describes a corrupt table of LevelDB, beside which the node compacts nothing. */
+  readonly corruptTable?: string;
+  /** Present if compactions have failed for so long that deleted data outlasts its deadline. It is the start of the last complete one. */
+  readonly erasureOverdueSinceMs?: number;
   /** Present if the size limit `limitBytes` has deleted the audit records up to `untilMs`, although they were not old enough. */
   readonly auditCut?: { readonly untilMs: number; readonly limitBytes: number };
   /** The absolute path of the node's cluster file. Absent if that is cluster.yaml in its working directory, or if it has none. */
@@ -371,6 +375,8 @@ export interface CompactProgress {
   readonly complete: boolean;
   /** By how many bytes the tables of the node's databases have shrunk. */
   readonly freedBytes: number;
+  /** Describes the corrupt table that has prevented the compaction, if any. */
+  readonly corruptTable?: string;
   /** Their size afterwards, in bytes. */
   readonly diskBytes: number;
 }

@@ -127,6 +127,8 @@ export class NodeAdminService implements AdminService {
       withdrawn: processStats.withdrawn ?? null,
       gateways: this.#gateways.list(core.env.clock.monotonicMs()),
       memoryWarning: processStats.memoryWarning ?? '',
+      corruptTable: core.store.corruptTable ?? '',
+      erasureOverdueSinceMs: core.compactions.overdueSinceMs ?? null,
       auditCut: processStats.auditCut ?? null,
       clusterFile: processStats.clusterFile ?? '',
       owed: owedStatus(core),

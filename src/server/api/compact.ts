@@ -28,6 +28,7 @@ export async function* compact({
   yield {
     ...result,
     done: true,
+    corruptTable: store.corruptTable ?? '',
     percent: result.complete ? 100 : percent(),
     diskBytes: logBytes + stateBytes,
   };

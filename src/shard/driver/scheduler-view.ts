@@ -25,7 +25,7 @@ export interface ViewNode {
   readonly lowOnDisk: boolean;
   /** The groups whose snapshot has recently not fitted on the node's disk. */
   readonly oversized?: readonly GroupId[];
-  /** What the node has last stated about itself. An older node states nothing. */
+  /** What the node has last stated about itself. */
   readonly condition?: StatedCondition | undefined;
   /** True if a recovery from a lost quorum declared the node permanently lost, or if an administrator did and it has not returned. */
   readonly lost: boolean;

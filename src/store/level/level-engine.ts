@@ -2,19 +2,21 @@
  * The engine on LevelDB (classic-level 3, LevelDB 1.20). It uses chained batches, which are five times as fast as array batches.
  *
  * In this binding LevelDB verifies no checksums and skips data that it cannot read, so the layers above add their own CRCs.
- * Corruption that it does detect, such as a table without a footer, is reported as DAMAGED. It maps tables into memory, so a sector
+ * Corruption that it detects in the read of one key is reported as DAMAGED. It maps tables into memory, so a sector
  * that cannot be read usually ends the process with SIGBUS.
  */
-import { type FileHandle, open as openFolder, readdir } from 'node:fs/promises';
+import { type FileHandle, open as openFolder, readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { Level } from 'level';
 import type { BoundedRange, Engine, EngineSnapshot, Op, Pair, Range, SnapshotOptions } from '../engine.js';
 import { costOf, WRITE_SLICE } from '../slices.js';
 import { WRITE_BUFFER_BYTES_MAX } from '../space-budget.js';
 import { StoreError } from '../store-error.js';
 import { requireReadable } from './database-files.js';
-import { type Database, isIoError, isRefusedRead, readRange } from './level-range.js';
+import { type Database, isCorruption, isIoError, isRefusedRead, readRange } from './level-range.js';
 import { LevelView } from './level-view.js';
 import { lostFrom } from './opened-path.js';
+import { tableProblem } from './table-check.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
 /** LevelDB's default. It raises a size below 1 MiB to that. */
@@ -102,8 +104,7 @@ function damaged(location: string, words: string, cause: unknown): StoreError {
 function readError(location: string, error: unknown): unknown {
   if (isRefusedRead(error)) return unusable(location, error);
   if (isIoError(error)) return Object.assign(error, { code: 'LEVEL_IO_ERROR' });
-  const isCorrupt = error instanceof Error && 'code' in error && error.code === 'LEVEL_CORRUPTION';
-  return isCorrupt ? damaged(location, error.message, error) : error;
+  return isCorruption(error) ? damaged(location, error.message, error) : error;
 }
 
 async function reading<T>(location: string, read: Promise<T>): Promise<T> {
@@ -122,6 +123,9 @@ export class LevelEngine implements Engine {
   readonly #writes = { begun: 0, ended: 0 };
   /** The number of compactions that have ended. */
   #compactions = 0;
+  /** When each table last passed its check, on the monotonic clock, by its number. */
+  #verifiedMs = new Map<number, number>();
+  #corrupt: { readonly table: number; readonly problem: string } | undefined;
 
   constructor(
     private readonly database: Database,
@@ -233,6 +237,28 @@ export class LevelEngine implements Engine {
       await this.write([{ type: 'del', key: OVERLAP_KEY }], { sync: false });
     await this.database.compactRange(gte, lt);
     this.#compactions += 1;
+    // LevelDB reports a failed compaction only by failing the next write.
+    await this.write([{ type: 'del', key: NO_KEY }], { sync: false });
+  }
+
+  async corruptFile(verifiedWithinMs: number): Promise<string | undefined> {
+    const { location } = this.database;
+    const listed = this.database.getProperty('leveldb.sstables').matchAll(/^ (\d+):\d+\[/gm);
+    const tables = new Set(Array.from(listed, ([, number]) => Number(number)));
+    if (this.#corrupt !== undefined && tables.has(this.#corrupt.table)) return this.#corrupt.problem;
+    this.#verifiedMs = new Map([...this.#verifiedMs].filter(([table]) => tables.has(table)));
+    for (const table of tables) {
+      if (performance.now() - (this.#verifiedMs.get(table) ?? -Infinity) < verifiedWithinMs) continue;
+      const path = join(location, `${String(table).padStart(6, '0')}.ldb`);
+      const bytes = await readFile(path).catch(() => undefined); // LevelDB may have compacted it meanwhile.
+      const problem = bytes && tableProblem(bytes);
+      if (problem !== undefined) {
+        this.#corrupt = { table, problem: `in the table ${path}, ${problem}` };
+        return this.#corrupt.problem;
+      }
+      this.#verifiedMs.set(table, performance.now());
+    }
+    return undefined;
   }
 
   async close(): Promise<void> {

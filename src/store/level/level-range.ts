@@ -16,6 +16,7 @@ export type PinnedIterator = ReturnType<typeof pinnedIterator>;
 
 export const NEXT_PAIRS_MAX = 1_000;
 const NEXT_BYTES_MAX = 256 << 10;
+export const FIRST_KEY: Uint8Array = Uint8Array.of(0);
 const NO_VALUE = new Uint8Array(0);
 
 /** Whether LevelDB failed with an I/O error. The binding gives such an error a code only in asynchronous calls. */
@@ -24,6 +25,35 @@ export const isIoError = (error: unknown): error is Error =>
 
 /** Whether the operating system has refused a read of data that may be intact. */
 export const isRefusedRead = (error: unknown): boolean => isIoError(error) && !isCausedBy(error, 'EIO');
+
+export const isCorruption = (error: unknown): error is Error =>
+  error instanceof Error && 'code' in error && error.code === 'LEVEL_CORRUPTION';
+
+/**
+ * Like `nextv`, but corruption fails nothing, for the reason that `checkStatus` gives. An iterator skips a corrupt block, and then fails
+ * the call that reaches its end, whose pairs are lost. Those are therefore fetched again one by one. Otherwise the block would fail the
+ * reads of sound groups, and the deletion of the corrupt one.
+ * @param restart the key at which the failed call has begun, and whether an earlier call has returned that key
+ */
+export async function nextPairs(
+  iterator: PinnedIterator,
+  size: number,
+  restart: { readonly key: Uint8Array; readonly isRead: boolean },
+): Promise<[Uint8Array, Uint8Array][]> {
+  const unlessCorrupt = (error: unknown): undefined => {
+    if (!isCorruption(error)) throw error;
+  };
+  const pairs = await iterator.nextv(size).catch(unlessCorrupt);
+  if (pairs !== undefined) return pairs;
+  iterator.seek(restart.key);
+  const singles: [Uint8Array, Uint8Array][] = [];
+  while (singles.length < size + Number(restart.isRead)) {
+    const [pair] = (await iterator.nextv(1).catch(unlessCorrupt)) ?? [];
+    if (pair === undefined) break;
+    singles.push(pair);
+  }
+  return singles.slice(restart.isRead ? 1 : 0);
+}
 
 /**
  * Awaits the call that ends an iterator. It ignores corruption, because that may lie in a table beyond the rows that were wanted, and
@@ -68,7 +98,12 @@ export async function readRange(
     const pairs: Pair[] = [];
     let bytes = 0;
     while (pairs.length < limit && bytes < bytesMax) {
-      const found = await iterator.nextv(Math.min(NEXT_PAIRS_MAX, limit - pairs.length));
+      const last = pairs.at(-1)?.key;
+      const restart = {
+        key: last ?? (range.gte?.length ? range.gte : FIRST_KEY),
+        isRead: last !== undefined,
+      };
+      const found = await nextPairs(iterator, Math.min(NEXT_PAIRS_MAX, limit - pairs.length), restart);
       if (found.length === 0) return pairs;
       for (const [key, value = NO_VALUE] of found) {
         if (bytes >= bytesMax) break;

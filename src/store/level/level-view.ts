@@ -14,7 +14,9 @@ import {
   abortAndCheck,
   checkStatus,
   type Database,
+  FIRST_KEY,
   NEXT_PAIRS_MAX,
+  nextPairs,
   type PinnedIterator,
   pinnedIterator,
   readRange,
@@ -26,7 +28,6 @@ import {
  */
 const FIRST_PAIRS = 16;
 
-const FIRST_KEY: Uint8Array = Uint8Array.of(0);
 /**
  * A seek to this key ends the iterator, because the key lies outside its bounds. The seek blocks the thread while it steps over the
  * deleted keys at the end of the database. On a new node, those are all staged rows of the snapshots that it has installed.
@@ -125,7 +126,10 @@ export class LevelView {
       // A seek to `last` fetches that pair again.
       at = isFirstFetch && last !== undefined ? 1 : 0;
       this.#isUnchecked = true;
-      ahead = await this.#iterator.nextv(at + Math.min(size, NEXT_PAIRS_MAX, limit - pairs.length));
+      ahead = await nextPairs(this.#iterator, at + Math.min(size, NEXT_PAIRS_MAX, limit - pairs.length), {
+        key: last ?? from,
+        isRead: !isFirstFetch,
+      });
       hasEnded = ahead.length === 0;
       this.#isUnchecked = !hasEnded;
       last = ahead.at(-1)?.[0];

@@ -1,7 +1,7 @@
 /**
  * Verifies the CRC32C of every block in LevelDB's table files. It parses the files itself, because classic-level verifies no
  * checksums and some corrupt bytes trigger an assertion in LevelDB that aborts the process. It reads every table in full, so it
- * is used by audits and not at start-up. The format is described in LevelDB's doc/table_format.md.
+ * is used by audits and before compactions, and not at start-up. The format is described in LevelDB's doc/table_format.md.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -14,11 +14,14 @@ export async function compactNode(invocation: Invocation, nodeId: string): Promi
   } finally {
     meter.stop();
   }
-  const { complete = false, freedBytes = 0, diskBytes = 0 } = last ?? {};
+  const { complete = false, freedBytes = 0, diskBytes = 0, corruptTable } = last ?? {};
+  const cause = corruptTable
+    ? `${corruptTable}. Replace the node as railkv status describes`
+    : `${nodeId} is stopping or has no disk space to compact in. Free some space on its disk, and repeat the command`;
   return {
     human: `${nodeId} freed ${formatBytes(freedBytes)}, and its databases now take ${formatBytes(diskBytes)}\n`,
     ...(!complete && {
-      aside: `warning: the compaction ended early, because ${nodeId} is stopping or has no disk space to compact in. Free some space on its disk, and repeat the command\n`,
+      aside: `warning: the compaction ended early, because ${cause}\n`,
     }),
     json: { nodeId, complete, freedBytes, diskBytes },
     exitCode: complete ? EXIT.ok : EXIT.attention,

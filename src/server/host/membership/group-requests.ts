@@ -31,9 +31,9 @@ import { placementReplicaCount, stayingNodes } from '../../../shard/placement-re
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
 import { preferredLeaderOf, unadoptedRequestOf } from '../replica/host-row.js';
-import { type HostedReplica, hasPendingChange, noteOf } from '../replica/hosted-replica.js';
+import { type HostedReplica, hasMemberOn, hasPendingChange, noteOf } from '../replica/hosted-replica.js';
 import type { Step } from './change-step.js';
-import { describeChange, type GroupChange } from './group-change.js';
+import { describeChange, type GroupChange, targetNode } from './group-change.js';
 import { type ChangeProgress, changePending, type GroupChanges } from './group-changes.js';
 import { afterJoint, type LeaderView, leaderView } from './leader-view.js';
 import { byMajority, planChange, votesAfter } from './plan-change.js';
@@ -137,6 +137,7 @@ export class GroupRequests {
     const step = this.#plan(settled, asked);
     if (step.kind === 'refused') throw new RailkvError(step.reason, step.message);
     if (asked.kind === 'transferLeader') this.#checkLeaderZone(replica, asked.node);
+    this.#checkRoom(replica, targetNode(asked));
     const status = last && this.#statusOf(replica, last);
     const { voters, ackQuorum } = settled.configuration;
     const before =
@@ -238,6 +239,16 @@ export class GroupRequests {
       // The request stays recorded, so it is tried again until group 0 takes over or another request supersedes it.
       if (!(error instanceof RailkvError)) throw error;
     }
+  }
+
+  /** @throws RailkvError NODE_STATE_CONFLICT if the node needs a snapshot, and has too little disk space to accept one */
+  #checkRoom(replica: HostedReplica, node: string | undefined): void {
+    if (node === undefined || hasMemberOn(replica, node) || !this.node.liveness.conditionOf(node).lowOnDisk)
+      return;
+    throw new RailkvError(
+      'NODE_STATE_CONFLICT',
+      `node ${node} has less free disk space than limits.lowSpace, so it cannot take a replica: free some space there, or choose another node`,
+    );
   }
 
   /** @throws RailkvError INVALID_REQUEST if the transfer leaves the preferred zone, because the placement driver would undo it. */

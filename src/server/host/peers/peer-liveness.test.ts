@@ -90,13 +90,6 @@ describe('peer liveness', () => {
     expect(peers(300).echoTo('n2')).toEqual({ heardMs: 10, heardIncarnation: 5 });
   });
 
-  it('uses the arrival time for an older version that sends no echoes', () => {
-    const peers = watching();
-    peers(100).heard('n2', 1, beat());
-    expect(peers(900).sentAfterMs('n2')).toBe(100);
-    expect(peers(900).echoTo('n2')).toEqual({ heardMs: 0, heardIncarnation: 0 });
-  });
-
   it('detects an unresponsive peer even if every tick is late', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat());

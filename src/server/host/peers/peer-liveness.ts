@@ -21,8 +21,8 @@ interface Peer {
   /** True if `newLongOutages` has already reported the peer's current outage. */
   isOutageReported: boolean;
   /**
-   * The peer's monotonic time in its last heartbeat. That clock restarts with each process. The value is 0 for an older version
-   * that does not send it, and undefined if the current process has sent no heartbeat yet.
+   * The peer's monotonic time in its last heartbeat. That clock restarts with each process. The value is
+   * undefined if the current process has sent no heartbeat yet.
    */
   sentMs: number | undefined;
   /** The send time, on our monotonic clock, of the latest of our heartbeats that the peer has echoed. */
@@ -337,13 +337,13 @@ export class PeerLiveness {
   /**
    * Returns a time, on our monotonic clock, after which the frames now arriving from a node must have been sent. It is the send
    * time of our latest heartbeat that the node has echoed, or negative infinity if there is none. The arrival time would be too
-   * late, because frames may be delayed. It is used only for a peer of an older version, which sends no echoes.
+   * late, because frames may be delayed.
    */
   sentAfterMs(nodeId: string): number {
     if (nodeId === this.#nodeId) return this.clock.monotonicMs();
     const peer = this.#peers.get(nodeId);
     if (peer?.heardMs === undefined) return Number.NEGATIVE_INFINITY;
-    return peer.sentMs === 0 ? peer.heardMs : peer.echoMs;
+    return peer.echoMs;
   }
 
   /** True if frames have recently passed in both directions. The frames that now arrive from the node were then sent recently too. */

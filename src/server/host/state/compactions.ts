@@ -26,7 +26,7 @@ const DELAY_MS = 60_000;
 const TRUNCATION_MS = 1_000;
 
 export interface CompactionResult {
-  /** False if the node stopped, or its disk had no space for the next step. */
+  /** False if the node stopped, its disk had no space for the next step, or a table is corrupt. */
   readonly complete: boolean;
   readonly freedBytes: number;
 }
@@ -36,6 +36,8 @@ export class Compactions {
   fraction = 0;
   #running: Promise<CompactionResult> | undefined;
   #notBeforeMs: number;
+  /** Whether the last purge that was due has ended early or could not begin. */
+  #isBlocked = false;
   readonly #periodMs: number = PERIOD_MS;
 
   /** @param upkeep Without it, the node makes no purges. */
@@ -55,6 +57,14 @@ export class Compactions {
     return this.#running !== undefined;
   }
 
+  /** The start of the last complete purge, if later ones have failed for so long that deleted data outlasts its deadline. */
+  get overdueSinceMs(): number | undefined {
+    const atMs = this.upkeep?.purge?.atMs;
+    if (!this.#isBlocked || atMs === undefined) return undefined;
+    // That purge has left the entries of the period before it in the logs.
+    return this.node.env.clock.wallMs() - atMs > DELETED_KEPT_MS_MAX - PERIOD_MS ? atMs : undefined;
+  }
+
   /** Starts a purge if one is due. Called about once a second. */
   sweep(nowMs: number): void {
     const { upkeep, node } = this;
@@ -66,11 +76,21 @@ export class Compactions {
     }
     // The last purge lies in the future if the clock was set back.
     const ageMs = Math.abs(node.env.clock.wallMs() - last.atMs);
-    if (ageMs < this.#periodMs || nowMs < this.#notBeforeMs || !node.disk.mayCompact) return;
+    if (ageMs < this.#periodMs || nowMs < this.#notBeforeMs) return;
+    if (!node.disk.mayCompact) {
+      this.#isBlocked = true;
+      return;
+    }
     const purge = this.#present();
     this.#start(ageMs < LATE_PERIODS * PERIOD_MS ? last.applied : purge.applied).then(
-      ({ complete }) => complete && upkeep.purged(purge),
-      (error: unknown) => node.env.log.warn({ error: describe(error) }, 'compaction failed'),
+      ({ complete }) => {
+        this.#isBlocked = !complete;
+        if (complete) upkeep.purged(purge);
+      },
+      (error: unknown) => {
+        this.#isBlocked = true;
+        node.env.log.warn({ error: describe(error) }, 'compaction failed');
+      },
     );
   }
 
@@ -111,7 +131,8 @@ export class Compactions {
       },
     });
     const result = { complete, freedBytes: store.diskUse.reclaimedBytes - before };
-    env.log.info(result, 'databases compacted');
+    if (complete) env.log.info(result, 'databases compacted');
+    else env.log.warn(result, 'compaction failed');
     return result;
   }
 }
