@@ -71,10 +71,7 @@ export class FakeAlipay extends FakeProvider<Trade> {
   /** Returns a signed notification. */
   notification(fields: Fields): string {
     const signature = sign('sha256', signedText(fields), this.alipayKey).toString('base64');
-    return new URLSearchParams({ ...fields, sign_type: 'RSA2', sign: signature } as Record<
-      string,
-      string
-    >).toString();
+    return new URLSearchParams({ ...fields, sign_type: 'RSA2', sign: signature }).toString();
   }
 
   protected error(status: number, code: string, message = code): HttpResponse {
