@@ -116,7 +116,7 @@ describe('before its turn', () => {
     const { pass, room } = await grpc.unary(service, ROOMS.join, { room: 'spring' }, ATTEMPT);
     const place = (more: object) =>
       reasonOf(grpc.unary(service, ORDERS.place, { key: 'k1', purchase: purchase(), ...more }, ATTEMPT));
-    expect([await place({}), await place({ pass })]).toEqual(['SALE_CLOSED', 'NOT_YOUR_TURN']);
+    expect([await place({}), await place({ pass })]).toEqual(['PASS_REQUIRED', 'NOT_YOUR_TURN']);
 
     const { group } = (await operator.tickets.lines()).find(({ line }) => line === offer.run.line)!;
     const command = { requestId: 'k2', notAfterMs: Date.now() + 120_000, purchase: purchase() };
@@ -184,7 +184,7 @@ describe('before its turn', () => {
 
 describe('at its turn', () => {
   it('an account with 1,000 early joins has one place and gets one order', async () => {
-    await run('room', 'end', 'spring', '--yes');
+    await run('room', 'end', 'spring', '--sell-now', '--yes');
     const opensMs = Date.now() + 5_000;
     await operator.rooms.create({ id: 'spring', date: DATE, opensMs, endsMs: opensMs + 600_000 });
     await buyer.rooms.get('spring', { fresh: true });

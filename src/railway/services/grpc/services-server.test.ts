@@ -10,7 +10,7 @@ import { PURCHASE } from '../../../client/testing/test-client.js';
 import { Admission } from '../../../edge/admission/admission.js';
 import { testEnv } from '../../../edge/grpc/testing.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { CALLS, MONITORING, ORDERS, PAYMENTS, PLACEMENT } from '../../../proto/services.js';
+import { CALLS, ORDERS, PAYMENTS, PLACEMENT } from '../../../proto/services.js';
 import type { Fault, OrdersService, PaymentsService } from '../services.js';
 import { type ServedHere, ServicesServer } from './services-server.js';
 import { LIMITS } from './testing.js';
@@ -43,11 +43,7 @@ async function serve(served: ServedHere, faults: readonly Fault[] = []) {
 }
 
 /** A client whose node lists these services. `sent` has the path of every gRPC call that it made to them. */
-async function clientOf(
-  services: readonly { readonly address: string }[],
-  callersVary = false,
-  lacking = '',
-) {
+async function clientOf(services: readonly { readonly address: string }[], callersVary = false) {
   const grpc = new GrpcTransport();
   const sent: string[] = [];
   const cluster = { clusterId: 'c-1', revision: 1, services: services.map(({ address }) => address) };
@@ -56,7 +52,6 @@ async function clientOf(
     unary: async (address, method, ...rest) => {
       if (method.path === PLACEMENT.getCluster.path)
         return method.responseDeserialize(PLACEMENT.getCluster.responseSerialize(cluster));
-      if (method.path === lacking) throw new RailkvError('NOT_IMPLEMENTED', 'unknown method');
       sent.push(method.path);
       return await grpc.unary(address, method, ...rest);
     },
@@ -162,13 +157,6 @@ it('a process reports its services, and each fault for as long as it lasts', asy
   expect(await cluster.serviceStatus(service.address)).toEqual({ services: ['orders'], faults });
   faults.pop();
   expect(await cluster.serviceStatus(service.address)).toEqual({ services: ['orders'], faults: [] });
-});
-
-it('the services of a process without the status call are found by probing', async () => {
-  const look = () => Promise.reject(new RailkvError('INVALID_REQUEST', 'not a reference'));
-  const service = await serve({ payments: { look } as unknown as PaymentsService });
-  const { cluster } = (await clientOf([service], false, MONITORING.serviceStatus.path)).railkv;
-  expect(await cluster.serviceStatus(service.address)).toEqual({ services: ['payments'], faults: undefined });
   await service.server.stop();
   await expect(cluster.serviceStatus(service.address)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
 });

@@ -140,8 +140,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   /**
    * Checks that it is the buyer's turn.
    * @returns undefined if the run has no room.
-   * @throws RailkvError PASS_REQUIRED, NOT_YOUR_TURN, PERMISSION_DENIED or SERVER_BUSY. A caller that has sent no pass and does not
-   *   know waiting rooms gets SALE_CLOSED, because a released SDK would treat an unknown reason as an unknown outcome.
+   * @throws RailkvError PASS_REQUIRED, NOT_YOUR_TURN, PERMISSION_DENIED or SERVER_BUSY.
    */
   async admit(
     caller: Caller,

@@ -2,18 +2,28 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { temporaryFolder } from '../env/testing/temporary-folder.js';
-import { realEnv } from '../server/main/real-env.js';
-import { LevelDisk } from './level/level-disk.js';
-import { NodeStore } from './node-store.js';
-import { append, entries, hard, IDENTITY, metaOf, newGroup, run, testEnv, value } from './testing/world.js';
+import { temporaryFolder } from '../src/env/testing/temporary-folder.js';
+import { realClock } from '../src/server/main/real-env.js';
+import { LevelDisk } from '../src/store/level/level-disk.js';
+import { NodeStore } from '../src/store/node-store.js';
+import {
+  append,
+  entries,
+  hard,
+  IDENTITY,
+  metaOf,
+  newGroup,
+  run,
+  testEnv,
+  value,
+} from '../src/store/testing/world.js';
 
 const GUARD = { pieceBytes: 1 << 20, mayStep: async () => true };
 
 /** Group 2 has many rows, and a page in the middle of them reads as zeros. Group 3 is sound. */
 async function corruptStore() {
   const directory = join(temporaryFolder(), 'n1');
-  const env = { ...testEnv(), clock: realEnv('error', 'test').clock };
+  const env = { ...testEnv(), clock: realClock };
   const open = () => NodeStore.open(new LevelDisk(directory), { ...IDENTITY, env });
   await NodeStore.create(new LevelDisk(directory), IDENTITY);
   const first = await open();
