@@ -92,8 +92,6 @@ describe('cancelling a run', () => {
   });
 });
 
-describe('a suspension', () => {});
-
 describe('an amendment', () => {
   it('replaces cached offers, and is listed with its hash', async () => {
     await start();
