@@ -22,12 +22,14 @@ import type { ResponseCache } from './response-cache.js';
 
 export class NodePlacementService implements PlacementService {
   constructor(
-    private readonly node: NodeRef<keyof LinesCore | 'outbox' | 'preloader' | 'host'>,
+    private readonly node: NodeRef<keyof LinesCore | 'outbox' | 'preloader' | 'host' | 'floor'>,
     private readonly answers: ResponseCache,
   ) {}
 
   async getCluster(): Promise<pb.GetClusterResponse.$Properties> {
-    const { config, view, placement, outbox, preloader } = this.node.core;
+    const { config, view, placement, outbox, preloader, floor } = this.node.core;
+    // The older services cannot register here, so the response would tell clients that none runs. They ask another node instead.
+    if (floor.isShutOut) throw floor.refusal();
     const response =
       placement?.machine.bootstrapped === true
         ? placement.machine.cluster(config.nodeId)

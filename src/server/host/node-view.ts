@@ -14,6 +14,7 @@ import type { HostedReplica } from './replica/hosted-replica.js';
 /** What the cluster's level lets this node write: see floor/floor.ts. */
 export interface FloorView {
   readonly isReached: boolean;
+  readonly isShutOut: boolean;
   readonly yieldsLeadership: boolean;
   entryFormat(group: GroupId): number;
   admits(group: GroupId): boolean;

@@ -56,8 +56,9 @@ describe('a cluster below the floor', () => {
     time.nowMs = 60_000;
     expect([greet('n3', release), raised()]).toEqual(['PROTOCOL', undefined]);
     expect(floor.blocker()).toContain('which runs on n3: stop all nodes');
+    expect(floor.isShutOut).toBe(true);
     greet('n3', 'current');
-    expect(raised()).toBe(31);
+    expect([floor.isShutOut, raised()]).toEqual([false, 31]);
   });
 
   it('leaves the leadership to release 0.9 while that runs', () => {

@@ -79,6 +79,11 @@ export class Floor {
     this.#loggedBlocker = blocker;
   }
 
+  /** Whether this node was upgraded too early: a release before 0.9 runs the cluster, and rejects it. */
+  get isShutOut(): boolean {
+    return !this.isReached && this.#olderPeers().length > 0;
+  }
+
   /** Whether nodes of release 0.9 run the cluster below the floor. They can sell there and this node cannot, so they must lead. */
   get yieldsLeadership(): boolean {
     const { view, liveness } = this.node;

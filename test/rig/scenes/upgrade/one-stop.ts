@@ -45,6 +45,13 @@ async function startTooEarly(stage: Stage, step: string): Promise<void> {
   await load.end('stop');
   stage.check(`the log of ${EARLY} names the step`, nodes.logTail(EARLY, 1_000).includes(step));
   stage.check('every node still runs', nodes.running.size === nodes.nodes.length);
+  // Each new client asks a random node.
+  const clients = await Promise.all(Array.from({ length: 20 }, () => connectOld(stage)));
+  const found = await Promise.all(clients.map((each) => each.cluster.describe().finally(() => each.close())));
+  stage.check(
+    'new clients of the older SDK find the services',
+    found.every(({ services }) => services.length > 0),
+  );
   const old = await connectOld(stage);
   await auditBuyers(stage, old).finally(() => old.close());
   stage.check(`the older nodes have sold at level ${level}`, (await oldCli.status()).level === level);
