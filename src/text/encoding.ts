@@ -98,12 +98,20 @@ const isInvalid = (text: string): boolean => text.includes('\ufffd');
 /** Matches words that a code page is unlikely to produce by chance. Two characters of GBK, such as 泰山, can be valid UTF-8. */
 const UTF8_WORD = /[a-z][\u00c0-\u017f]|[\u00c0-\u017f][a-z]|[\u0400-\u04ff]{4}|[\u0800-\ufffc]{2}/;
 
-/** Checks that a file is valid in its encoding. It takes the file in chunks, so that a large one needs little memory. */
-export async function checkedEncoding(chunks: AsyncIterable<Buffer>, origin: TextOrigin): Promise<string> {
+/**
+ * Checks that a file is valid in its encoding. It takes the file in chunks, so that a large one needs little memory.
+ * @param onText Receives the decoded chunks.
+ */
+export async function checkedEncoding(
+  chunks: AsyncIterable<Buffer>,
+  origin: TextOrigin,
+  onText?: (text: string) => void,
+): Promise<string> {
   let check: EncodingCheck | undefined;
   for await (const chunk of chunks) {
     check ??= new EncodingCheck(chunk, origin);
-    check.write(chunk);
+    const text = check.write(chunk);
+    onText?.(text);
   }
   return check?.end() ?? 'utf-8';
 }
@@ -143,16 +151,18 @@ class EncodingCheck {
       : new LineSearch('utf-8', (text) => UTF8_WORD.test(text), isInvalid);
   }
 
-  write(chunk: Buffer): void {
-    this.#invalid.write(chunk);
+  /** @returns the decoded chunk */
+  write(chunk: Buffer): string {
+    const text = this.#invalid.write(chunk);
     this.#foreign?.write(chunk);
     this.#isAscii &&= isAscii(chunk);
-    if (this.#isAscii || !this.#isUtf8) return;
+    if (this.#isAscii || !this.#isUtf8) return text;
     const bytes = Buffer.concat([this.#cut, chunk]);
     const last = bytes.subarray(-3);
     const lead = last.findLastIndex((byte) => byte >= 0xc0);
     this.#cut = last.subarray(lead < 0 ? last.length : lead);
     this.#isUtf8 = isUtf8(bytes.subarray(0, bytes.length - this.#cut.length));
+    return text;
   }
 
   /** @returns the encoding @throws EncodingError */
@@ -221,12 +231,15 @@ class LineSearch {
     this.#decoder = decoderOf(encoding);
   }
 
-  write(chunk: Buffer): void {
-    if (this.#found > 0) return;
-    const text = this.#rest + this.#decoder.write(chunk);
+  /** @returns the decoded chunk */
+  write(chunk: Buffer): string {
+    const decoded = this.#decoder.write(chunk);
+    if (this.#found > 0) return decoded;
+    const text = this.#rest + decoded;
     const end = text.lastIndexOf('\n') + 1 || (text.length > LINE_CHARACTERS_MAX ? text.length : 0);
     this.#rest = text.slice(end);
     this.#search(text.slice(0, end));
+    return decoded;
   }
 
   /** @returns the line number, or 0 if there is no such line */

@@ -1,9 +1,11 @@
 /**
- * Reads a small table file, CSV or .xlsx, into rows of cells. Unlike `table.ts`, it does not stream and does not know the columns,
- * so the caller can examine a whole table before it decides what the table means.
+ * Reads a fare file in CSV into rows of cells, as `workbook.ts` does for a workbook. Unlike `table.ts`, it keeps all rows and does not
+ * know the columns, so the caller can examine a whole table before it decides what the table means.
  */
 import { CsvError, parse } from 'csv-parse/sync';
-import { cleanCell, TableError } from './table.js';
+import { FILE_LIMITS, type FileLimit, statedLimit } from './file-limits.js';
+import { heapFault } from './heap-guard.js';
+import { cleanCell, LineCheck, TableError } from './table.js';
 import { SEPARATORS } from './table-form.js';
 
 export interface SheetRow {
@@ -21,16 +23,61 @@ export interface Sheet {
   readonly rows: readonly SheetRow[];
 }
 
+/** Collects the rows of a file that are not blank, within the limits of the whole file. */
+export class SheetRows {
+  #rows: { readonly line: number; readonly cells: string[] }[] = [];
+  #width = 0;
+  #rowsInFile = 0;
+  #charactersInFile = 0;
+  #cellsInEarlierSheets = 0;
+
+  /** @throws TableError if a limit is exceeded */
+  add(line: number, cells: string[]): void {
+    const characters = cells.reduce((sum, cell) => sum + cell.length, 0);
+    if (characters === 0) return;
+    this.#rows.push({ line, cells });
+    this.#width = Math.max(this.#width, cells.length);
+    this.#rowsInFile += 1;
+    this.#charactersInFile += characters;
+    const check = (count: number, limit: FileLimit, next: string): void => {
+      if (count > limit.max) throw new TableError('BAD_CSV', line, `${statedLimit(limit)}: ${next}`);
+    };
+    check(characters, FILE_LIMITS.rowLength, 'shorten the longest cell');
+    check(this.#rowsInFile, FILE_LIMITS.fareRows, 'split it');
+    check(this.#charactersInFile, FILE_LIMITS.fareText, 'split it');
+    const cellsInFile = this.#cellsInEarlierSheets + this.#rows.length * this.#width;
+    check(cellsInFile, FILE_LIMITS.fareCells, 'delete the columns to the right of the table, or split it');
+    const fault = heapFault(1 + (this.#width >> 3));
+    if (fault !== undefined) throw new TableError('BAD_CSV', line, fault);
+  }
+
+  /** Returns the rows of the current sheet, and begins the next sheet. */
+  take(): readonly SheetRow[] {
+    const rows = this.#rows;
+    this.#cellsInEarlierSheets += rows.length * this.#width;
+    this.#rows = [];
+    this.#width = 0;
+    return rows;
+  }
+
+  /** Like `take`, but gives all rows the same number of cells, as a spreadsheet shows them. */
+  takePadded(): readonly SheetRow[] {
+    for (const { cells } of this.#rows) while (cells.length < this.#width) cells.push('');
+    return this.take();
+  }
+}
+
 /** How many rows are used to choose the separator. */
 const ROWS_SAMPLED = 60;
 
 /**
  * Parses a text with the separator that gives the best row.
  * @param score Rates a row as a header. If all separators tie, the one that gives the most cells is used.
- * @throws TableError if the CSV is malformed
+ * @throws TableError if the CSV is malformed or exceeds a limit
  */
 export function csvSheet(text: string, score: (cells: readonly string[]) => number): Sheet {
   const lines = text.replace(/\r\n?/g, '\n');
+  new LineCheck(FILE_LIMITS.fareRows).write(lines);
   const rated = SEPARATORS.map((separator) => {
     const rows = lines.split('\n', ROWS_SAMPLED).flatMap((line) => sampleOf(line, separator));
     return { separator, best: Math.max(0, ...rows.map(score)), cells: rows.flat().length };
@@ -49,7 +96,7 @@ function sampleOf(line: string, separator: string): readonly (readonly string[])
 }
 
 function rowsOf(text: string, separator: string): readonly SheetRow[] {
-  const rows: SheetRow[] = [];
+  const rows = new SheetRows();
   let line = 1;
   const take = (fields: string[]): null => {
     const continued = fields.flatMap((field) => field.split('\n').slice(1));
@@ -60,7 +107,7 @@ function rowsOf(text: string, separator: string): readonly SheetRow[] {
         line,
         'a quote opens a value that continues over the following rows: close or remove the quote',
       );
-    rows.push({ line, cells: fields.map((field) => textOf(field)) });
+    rows.add(line, fields.map(cellText));
     line += 1 + continued.length;
     return null;
   };
@@ -81,38 +128,7 @@ function rowsOf(text: string, separator: string): readonly SheetRow[] {
       'a quote is not closed, or text follows a closing quote: correct the quotes',
     );
   }
-  return rows.filter(hasContent);
+  return rows.take();
 }
 
-const hasContent = ({ cells }: SheetRow): boolean => cells.some((cell) => cell !== '');
-
-/** Reads all sheets of an .xlsx file. A formula gives the value that was saved with it. @throws TableError if the file is corrupt */
-export async function workbookSheets(bytes: Buffer): Promise<readonly Sheet[]> {
-  const { default: readWorkbook } = await import('read-excel-file/node');
-  const sheets = await readWorkbook(bytes).catch((error: unknown) => {
-    const cause = error instanceof Error ? error.message : String(error);
-    throw new TableError(
-      'BAD_CSV',
-      0,
-      `is not a readable .xlsx workbook (${cause}): save it again as .xlsx or CSV`,
-    );
-  });
-  return sheets.map(({ sheet, data }) => ({
-    name: sheet,
-    separator: '',
-    rows: data.map((cells, at) => ({ line: at + 1, cells: cells.map(textOf) })).filter(hasContent),
-  }));
-}
-
-function textOf(value: unknown): string {
-  if (value instanceof Date) return value.toISOString().slice(0, 10);
-  if (typeof value !== 'number')
-    return cleanCell(
-      String(value ?? '')
-        .normalize('NFC')
-        .replace(/\p{Zs}+/gu, ' '),
-    );
-  // Round to the 15 digits that spreadsheets show, which removes floating-point error. Write 1.748 as 1.7480, so that the point
-  // cannot be mistaken for a thousands separator.
-  return String(Number(value.toPrecision(15))).replace(/\.\d{3}$/, '$&0');
-}
+export const cellText = (text: string): string => cleanCell(text.normalize('NFC').replace(/\p{Zs}+/gu, ' '));

@@ -5,6 +5,8 @@
 import { pipeline } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
 import { checkedEncoding, decoderOf, EncodingError, type TextOrigin } from './encoding.js';
+import { FILE_LIMITS, type FileLimit, statedLimit } from './file-limits.js';
+import { heapFault } from './heap-guard.js';
 import { columnName, findHeader } from './table-form.js';
 
 export class CsvRow {
@@ -39,7 +41,7 @@ const SPREADSHEET_ARTIFACTS = /[\p{Cc}\u00ad\u200b\u200e\u200f\u2060\ufeff]|^="|
 export function cleanCell(text: string): string {
   const shown = text
     .replace(INVISIBLE, '')
-    .replace(/ *\p{Cc}[\p{Cc} ]*/gu, ' ')
+    .replace(/[\p{Cc} ]+/gu, (run) => (/\p{Cc}/u.test(run) ? ' ' : run))
     .trim();
   return (/^="(.*)"$/.exec(shown)?.[1] ?? shown).replace(/^(\d+)\.0$/, '$1');
 }
@@ -107,6 +109,42 @@ export class TableError extends Error {
   }
 }
 
+/** Refuses a text with too many lines or too long a line. It is much faster than a parser, so it runs before one. */
+export class LineCheck {
+  #line = 1;
+  #length = 0;
+  #isAfterCr = false;
+
+  constructor(private readonly linesLimit: FileLimit) {}
+
+  /** @throws TableError */
+  write(text: string): void {
+    const { rowLength } = FILE_LIMITS;
+    let [line, length, isAfterCr] = [this.#line, this.#length, this.#isAfterCr];
+    for (let at = 0; at < text.length; at += 1) {
+      const code = text.charCodeAt(at);
+      if (code === CR || code === LF) {
+        if (code === LF && isAfterCr) line -= 1;
+        if (line > this.linesLimit.max)
+          throw new TableError('BAD_CSV', line, `${statedLimit(this.linesLimit)}: split it`);
+        line += 1;
+        length = 0;
+      } else if (++length > rowLength.max) throw tooLong(line);
+      isAfterCr = code === CR;
+    }
+    [this.#line, this.#length, this.#isAfterCr] = [line, length, isAfterCr];
+  }
+}
+
+const [LF, CR] = [10, 13];
+
+const tooLong = (line: number): TableError =>
+  new TableError(
+    'BAD_CSV',
+    line,
+    `${statedLimit(FILE_LIMITS.rowLength)}: check that this is a table, and close any open quote`,
+  );
+
 interface Parsed {
   readonly record: string[];
   readonly info: { readonly lines: number };
@@ -115,7 +153,7 @@ interface Parsed {
 /** How much text is buffered to find the header, including any title lines above it. */
 const START_CHARACTERS = 1 << 16;
 
-/** Yields the data rows. @throws TableError if the text cannot be decoded, a required column is missing, or the CSV is malformed */
+/** Yields the data rows. @throws TableError if the text cannot be decoded, a required column is missing, the CSV is malformed, or a limit is exceeded */
 export async function* readTable(
   source: TableSource,
   { required, onHeader, onOverlong }: TableReading,
@@ -149,6 +187,8 @@ export async function* readTable(
   let isHeader = true;
   for await (const { record, info } of records(table, separator, linesAbove)) {
     const line = linesAbove + info.lines;
+    const fault = heapFault();
+    if (fault !== undefined) throw new TableError('BAD_CSV', line, fault);
     if (record.length > header.length && record.slice(header.length).some((field) => field !== ''))
       onOverlong(
         line,
@@ -164,8 +204,9 @@ export async function* readTable(
 }
 
 async function encodingOf(source: TableSource): Promise<string> {
+  const lines = new LineCheck(FILE_LIMITS.feedLines);
   try {
-    return await checkedEncoding(source.read(), source);
+    return await checkedEncoding(source.read(), source, (text) => lines.write(text));
   } catch (error) {
     if (error instanceof EncodingError) throw new TableError('NOT_UTF8', error.line, error.message);
     throw error;
@@ -203,7 +244,8 @@ async function* records(
     skipRecordsWithEmptyValues: true,
     trim: true,
     recordDelimiter: ['\n', '\r'],
-    maxRecordSize: 1 << 20,
+    // The parser counts bytes, of which a character has up to three.
+    maxRecordSize: 3 * FILE_LIMITS.rowLength.max,
   });
   // The callback can ignore errors, because `pipeline` forwards them to the parser and the loop below throws them.
   pipeline(table, parser, () => undefined);
@@ -212,6 +254,7 @@ async function* records(
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
     const line = typeof error['lines'] === 'number' ? error['lines'] : 0;
+    if (error.code === 'CSV_MAX_RECORD_SIZE') throw tooLong(linesAbove + line);
     throw new TableError('BAD_CSV', linesAbove + line, error.message);
   }
 }

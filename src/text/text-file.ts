@@ -2,9 +2,35 @@
  * Reads hand-written text files such as cluster.yaml and seat layouts. It accepts any line endings, and the no-break spaces that
  * come with text copied from a web page.
  */
-import { readFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { decodeText, EncodingError } from './encoding.js';
+import { InputError } from './file-error.js';
+import { FILE_LIMITS, type FileLimit, statedLimit } from './file-limits.js';
 import { whyUnreadable } from './why-unreadable.js';
+
+const CHUNK_BYTES = 1 << 16;
+
+/**
+ * Reads a whole file. It counts the bytes as it reads, because a pipe or a device states no size.
+ * @throws TextFileError if the file is too large, or the file system's error if it cannot be read
+ */
+export function readWithin(path: string, limit: FileLimit): Buffer {
+  const file = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(file);
+    const chunks: Buffer[] = [];
+    for (let total = 0; Math.max(size, total) <= limit.max;) {
+      const chunk = Buffer.allocUnsafe(Math.max(size - total, CHUNK_BYTES));
+      const count = readSync(file, chunk);
+      if (count === 0) return Buffer.concat(chunks);
+      chunks.push(chunk.subarray(0, count));
+      total += count;
+    }
+    throw new TextFileError(`${path}: the file is too large, because ${statedLimit(limit)}`);
+  } finally {
+    closeSync(file);
+  }
+}
 
 /**
  * @param encoding The encoding that an option names, as `encodingNamed` returns it.
@@ -14,8 +40,9 @@ import { whyUnreadable } from './why-unreadable.js';
 export function readTextFile(path: string, encoding?: string): string {
   let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
+    bytes = readWithin(path, FILE_LIMITS.textBytes);
   } catch (error) {
+    if (error instanceof TextFileError) throw error;
     throw new TextFileError(`cannot read ${path}: ${whyUnreadable(error)}`, { cause: error });
   }
   return textOf(bytes, path, encoding)
@@ -26,10 +53,10 @@ export function readTextFile(path: string, encoding?: string): string {
 /**
  * Reads a certificate, key or token file, which some shells write as UTF-16. PEM is ASCII, so the encoding of any remark around it
  * does not matter.
- * @throws TextFileError if the file cannot be decoded, or the file system's error if it cannot be read
+ * @throws TextFileError if the file is too large or cannot be decoded, or the file system's error if it cannot be read
  */
 export function readKeyFile(path: string): string {
-  const bytes = readFileSync(path);
+  const bytes = readWithin(path, FILE_LIMITS.credentialBytes);
   return bytes.includes('-----BEGIN')
     ? new TextDecoder().decode(bytes).replace(/\r(?!\n)/g, '\n')
     : textOf(bytes, path);
@@ -39,10 +66,10 @@ export function readKeyFile(path: string): string {
  * Reads a file that railkv has written for a person, who may have saved it again, and leaves its text as it is.
  * @throws like `readKeyFile`
  */
-export const readDecoded = (path: string): string => textOf(readFileSync(path), path);
+export const readDecoded = (path: string): string => textOf(readWithin(path, FILE_LIMITS.savedBytes), path);
 
 /** Matches no-break spaces where YAML needs ordinary ones: in indentation and after a separator. */
-const NO_BREAK = /^[ \u00a0]+|(?<=[-:,[{] *)\u00a0+/gm;
+const NO_BREAK = /^[ \u00a0]+|(?<=[-:,[{])[ \u00a0]+/gm;
 
 function textOf(bytes: Buffer, path: string, encoding?: string): string {
   try {
@@ -54,6 +81,6 @@ function textOf(bytes: Buffer, path: string, encoding?: string): string {
 }
 
 /** A text file cannot be read or decoded. The message names the file and the cause. */
-export class TextFileError extends Error {
+export class TextFileError extends InputError {
   override readonly name = 'TextFileError';
 }

@@ -1,21 +1,13 @@
 /** Parses hand-written YAML and validates it against a zod schema. Every error names its line and column. */
-import { type Document, type ErrorCode, isMap, isScalar, isSeq, visit } from 'yaml';
+import { type Document, isMap, isScalar, isSeq, visit } from 'yaml';
 import { z } from 'zod';
-import { describe } from '../env/describe.js';
-import { FileError } from './file-error.js';
+import { DIAGNOSTICS_MAX } from './file-error.js';
 import { YamlSource } from './yaml-source.js';
-
-/** Messages for the syntax errors that are common in hand-written files. The parser's own messages do not say what to change. */
-const SYNTAX_MESSAGES: Partial<Record<ErrorCode, string>> = {
-  DUPLICATE_KEY: 'this key is given twice, and keys must be unique: remove one of the two',
-  TAB_AS_INDENT: 'the line is indented with a tab: indent it with spaces',
-  MULTIPLE_DOCS: 'a second YAML document begins here: remove the line with ---',
-};
 
 /**
  * @param path Used only in error messages.
  * @param textKeys The keys whose values, or lists of values, are text even if they look like numbers.
- * @throws FileError with all syntax errors, or else all schema violations
+ * @throws FileError with the syntax errors, or else the schema violations
  */
 export function parseYaml<S extends z.ZodType>(
   text: string,
@@ -25,29 +17,16 @@ export function parseYaml<S extends z.ZodType>(
 ): z.output<S> {
   const source = new YamlSource(text);
   const { document } = source;
-  const at = (offset: number): string => {
-    const { line, column } = source.positionAt(offset);
-    return `${path}:${line}:${column}`;
-  };
-  const fence = document.errors.length > 0 ? text.search(/^```/m) : -1;
-  if (fence >= 0)
-    throw new FileError([`${at(fence)}: a Markdown code fence is not YAML: remove the lines with \`\`\``]);
-  if (document.errors.length > 0)
-    throw new FileError(
-      document.errors.map(
-        (error) => `${at(error.pos[0])}: ${SYNTAX_MESSAGES[error.code] ?? firstLine(error.message)}`,
-      ),
-    );
-  keepAsText(document, textKeys);
-  const parsed = schema.safeParse(plainValue(document, path), { error: defaultMessage });
+  if (source.faults.length === 0) keepAsText(document, textKeys);
+  const value = source.plainValue((faults) => source.fileError(path, faults));
+  const parsed = schema.safeParse(value, { error: defaultMessage });
   if (parsed.success) return parsed.data;
-  throw new FileError(
-    parsed.error.issues.flatMap((issue) =>
-      namedPaths(issue, document).map(
-        ({ path: where, what, message }) => `${at(source.offsetOf(where, what) ?? 0)}: ${message}`,
-      ),
-    ),
-  );
+  const faults = parsed.error.issues
+    .values()
+    .flatMap((issue) => namedPaths(issue, document))
+    .take(DIAGNOSTICS_MAX)
+    .map(({ path: where, what, message }) => ({ offset: source.offsetOf(where, what) ?? 0, message }));
+  throw source.fileError(path, faults.toArray());
 }
 
 /** Restores the spelling of the values of these keys, because YAML reads 007 as 7, and 1E3 as 1000. */
@@ -59,15 +38,6 @@ function keepAsText(document: Document, keys: readonly string[]): void {
         if (isScalar(item) && ['number', 'boolean'].includes(typeof item.value)) item.value = item.source;
     },
   });
-}
-
-/** @throws FileError if an alias is undefined, or if there are so many aliases that expanding them could exhaust memory */
-function plainValue(document: Document, path: string): unknown {
-  try {
-    return document.toJS();
-  } catch (error) {
-    throw new FileError([`${path}:1:1: ${describe(error)}`]);
-  }
 }
 
 type Path = readonly PropertyKey[];
@@ -112,5 +82,3 @@ function namedPaths(
   if (issue.code === 'invalid_type' && typeof value === 'string') message = punctuationHint(value) ?? message;
   return [{ path, what: 'value', message: `${within}: ${message}` }];
 }
-
-const firstLine = (text: string): string => text.split('\n')[0] ?? text;

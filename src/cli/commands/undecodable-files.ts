@@ -2,7 +2,6 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { parse } from 'yaml';
 import { field } from '../../env/json.js';
 import { filesIn } from '../../ops/deploy/folder-files.js';
 import { secretSourcesIn } from '../../ops/local-cluster/cluster-file.js';
@@ -13,6 +12,7 @@ import { openFeed } from '../../railway/timetable/feed-source.js';
 import { TimetableError } from '../../railway/timetable/finding.js';
 import { checkedEncoding, EncodingError, encodingNamed } from '../../text/encoding.js';
 import { readKeyFile, readTextFile, TextFileError } from '../../text/text-file.js';
+import { readYamlFile } from '../../text/yaml-source.js';
 import { rememberedFeed } from './start/remembered-feed.js';
 import { ownFares } from './start/start-fares.js';
 
@@ -150,7 +150,7 @@ const namesIn = (folder: string): string[] =>
   statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder) : [];
 
 function inputsOfFile(path: string): Input[] {
-  const settings: unknown = parse(readTextFile(path), { merge: true });
+  const settings = readYamlFile(path, { merge: true });
   const data = field(settings, 'dataDirectory');
   const remembered = typeof data === 'string' ? rememberedFeed(clusterPathsOf(path, data).data) : {};
   const { feed, layout } = remembered;

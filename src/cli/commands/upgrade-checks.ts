@@ -71,6 +71,8 @@ const CHECKS: Record<BreakId, Check> = {
     linesWithFares(facts).length > 0
       ? 'it has fares, whose files release 0.9 checks less strictly'
       : undefined,
+  // A cluster does not see the sizes of the files that were read.
+  'file-limits': () => undefined,
   'report-archive': ({ view, lines }) => {
     const jobs = deployedOf(view.nodes)?.jobs;
     if (jobs === undefined) return lines.length > 0 ? 'it has lines, whose runs you may archive' : undefined;

@@ -7,6 +7,7 @@ import { isReason, RailkvError } from '../../proto/errors.js';
 import { EXIT, type ExitCode, exitCodeOfReason } from '../../proto/exit-codes.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { escapeControlsInLines } from '../../text/escape.js';
+import { InputError } from '../../text/file-error.js';
 import { UsageError } from '../../text/usage-error.js';
 import { OutputLost } from '../terminal.js';
 import type { Colours } from './colour.js';
@@ -65,6 +66,15 @@ export function errorReportOf(error: unknown, changes: boolean): ErrorReport {
   const plain = { metadata: {}, retryAfterMs: 0 };
   if (error instanceof UsageError) {
     return { exitCode: EXIT.usage, reason: 'USAGE', message: error.message, next: error.next, ...plain };
+  }
+  if (error instanceof InputError) {
+    return {
+      exitCode: EXIT.usage,
+      reason: 'USAGE',
+      message: error.message,
+      next: 'correct the file',
+      ...plain,
+    };
   }
   if (error instanceof OutputLost) {
     const done =

@@ -59,6 +59,12 @@ export const BREAKS = {
     gain: 'A fare that such a column limits to some trains, dates or passengers was charged to all, and a misspelt class was charged by distance.',
     step: 'Before the upgrade, run `railkv fares check` of 0.10, because the order service does not start with a refused table. Rename each harmless column to `note`, and correct each class that it lists.',
   },
+  'file-limits': {
+    title:
+      'Input files have stated limits, such as 65,536 characters in a row of a table, a million rows in a fare file and 1 MiB of YAML.',
+    gain: 'A workbook of 2 KB could exhaust the memory of the services at every start.',
+    step: 'Before the upgrade, run `railkv fares check` and `railkv timetable import --dry-run` of 0.10. Split or shorten a file that they refuse, or raise the heap if they ask for that.',
+  },
   'report-archive': {
     title: '`railkv report` refuses a day with archived runs, unless it has `--archive` or `--no-archive`.',
     gain: 'It printed totals that were too low, and exited with 0.',

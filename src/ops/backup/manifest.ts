@@ -1,11 +1,12 @@
 /** Reads and writes the manifest of a cluster snapshot. It is written last, so a folder without one is an unfinished snapshot. */
 
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '../../env/describe.js';
 import { MANIFEST_FORMAT } from '../../proto/versions.js';
 import { CommandFailed } from '../../text/command-failed.js';
+import { readDecoded } from '../../text/text-file.js';
 import { replaceFile } from '../local-cluster/replace-file.js';
 
 const FILE = 'manifest.json';
@@ -88,7 +89,7 @@ export function readManifest(directory: string): Manifest {
     );
   let read: Partial<ManifestFile>;
   try {
-    read = JSON.parse(readFileSync(path, 'utf8')) as Partial<ManifestFile>;
+    read = (JSON.parse(readDecoded(path)) ?? {}) as Partial<ManifestFile>;
   } catch (error) {
     throw corruptSnapshot(`${path} cannot be read: ${describe(error)}`);
   }

@@ -1,6 +1,7 @@
 /** The YAML text of a cluster file. It validates values against a schema, and reports each error with its line and column. */
 import type { z } from 'zod';
-import { YamlSource } from '../../text/yaml-source.js';
+import { DIAGNOSTICS_MAX } from '../../text/file-error.js';
+import { type YamlFault, YamlSource } from '../../text/yaml-source.js';
 import { ConfigError, type Diagnostic } from './config-error.js';
 
 export type Path = readonly (string | number)[];
@@ -22,18 +23,25 @@ export class ConfigDocument {
     text: string,
     readonly file: string,
   ) {
-    this.#source = new YamlSource(text, { prettyErrors: false });
+    this.#source = new YamlSource(text);
     const { document } = this.#source;
-    const syntax = [...document.errors, ...document.warnings].map((problem): Diagnostic => {
-      const { line, column } = this.#source.positionAt(problem.pos[0]);
-      return { file, line, column, path: '', message: `is not valid YAML: ${problem.message}` };
-    });
-    if (syntax.length > 0) throw new ConfigError(syntax);
+    const syntaxError = (faults: readonly YamlFault[]): ConfigError =>
+      new ConfigError(
+        faults.map(({ offset, message }) => ({
+          file,
+          ...this.#source.positionAt(offset),
+          path: '',
+          message: `is not valid YAML: ${message}`,
+        })),
+      );
+    this.data = this.#source.plainValue(syntaxError);
+    const warnings = document.warnings.slice(0, DIAGNOSTICS_MAX);
+    if (warnings.length > 0)
+      throw syntaxError(warnings.map(({ pos, message }) => ({ offset: pos[0], message })));
     if (document.contents === null)
       throw new ConfigError([
         { file, line: 1, column: 1, path: '', message: 'the file is empty: see docs/configuration.md' },
       ]);
-    this.data = document.toJS();
   }
 
   has(path: Path): boolean {
@@ -45,10 +53,13 @@ export class ConfigDocument {
     const parsed = schema.safeParse(data);
     if (parsed.success) return parsed.data;
     throw this.#errorOf(
-      parsed.error.issues.flatMap(findings).map((finding) => {
-        const missing = finding.path.length > 0 && !this.has(finding.path);
-        return missing ? { ...finding, message: `is missing: it ${finding.message}` } : finding;
-      }),
+      parsed.error.issues
+        .flatMap(findings)
+        .slice(0, DIAGNOSTICS_MAX)
+        .map((finding) => {
+          const missing = finding.path.length > 0 && !this.has(finding.path);
+          return missing ? { ...finding, message: `is missing: it ${finding.message}` } : finding;
+        }),
     );
   }
 
@@ -58,8 +69,8 @@ export class ConfigDocument {
   }
 
   #errorOf(found: readonly Finding[]): ConfigError {
-    const root = this.#source.document.contents?.range[0] ?? 0;
-    const all = found.map(({ path, message, at = 'value' }): Diagnostic => {
+    const root = this.#source.document.contents?.range?.[0] ?? 0;
+    const all = found.slice(0, DIAGNOSTICS_MAX).map(({ path, message, at = 'value' }): Diagnostic => {
       const { line, column } = this.#source.positionAt(this.#source.offsetOf(path, at) ?? root);
       return { file: this.file, line, column, path: path.join('.'), message };
     });

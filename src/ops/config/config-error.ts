@@ -1,4 +1,5 @@
 /** The error for an invalid cluster.yaml. Each diagnostic gives its location (file:line:column and key path) and the remedy. */
+import { InputError } from '../../text/file-error.js';
 
 export interface Diagnostic {
   readonly file: string;
@@ -14,7 +15,7 @@ function formatDiagnostic({ file, line, column, path, message }: Diagnostic): st
   return `${file}:${line}:${column} ${path === '' ? '' : `${path}: `}${message}`;
 }
 
-export class ConfigError extends Error {
+export class ConfigError extends InputError {
   override readonly name = 'ConfigError';
 
   constructor(readonly diagnostics: readonly Diagnostic[]) {

@@ -1,7 +1,9 @@
 /** Reads the railway's brand, and the address of its shop, from the cluster file. */
-import { readFileSync } from 'node:fs';
+
 import { dirname, resolve } from 'node:path';
 import type { Brand, Logo } from '../../railway/sales/brand.js';
+import { FILE_LIMITS, formatLimit } from '../../text/file-limits.js';
+import { readWithin, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
 import type { ClusterFile } from '../local-cluster/cluster-file.js';
@@ -9,7 +11,6 @@ import type { ClusterFile } from '../local-cluster/cluster-file.js';
 type File = Pick<ClusterFile, 'path' | 'config'>;
 
 /** Every e-mail and every ticket file contains the logo. */
-const LOGO_BYTES_MAX = 100 * 1024;
 const PNG_SIGNATURE = '89504e470d0a1a0a';
 
 /**
@@ -32,15 +33,14 @@ function readLogo(path: string): Logo {
   const refusal = (fault: string): UsageError =>
     new UsageError(
       `brand.logo ${path}: ${fault}`,
-      `name a PNG or SVG image of at most ${LOGO_BYTES_MAX / 1024} KiB`,
+      `name a PNG or SVG image of at most ${formatLimit(FILE_LIMITS.logoBytes)}`,
     );
   let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
+    bytes = readWithin(path, FILE_LIMITS.logoBytes);
   } catch (error) {
-    throw refusal(whyUnreadable(error));
+    throw refusal(error instanceof TextFileError ? 'the file is too large' : whyUnreadable(error));
   }
-  if (bytes.length > LOGO_BYTES_MAX) throw refusal(`the file has ${bytes.length} bytes`);
   if (bytes.toString('hex', 0, 8) === PNG_SIGNATURE) return { contentType: 'image/png', bytes };
   if (bytes.includes('<svg')) return { contentType: 'image/svg+xml', bytes };
   throw refusal('the file is neither a PNG nor an SVG image');

@@ -3,18 +3,16 @@
  * variables. Only the CA may also come from the cluster file. Keys and tokens are read from files, because arguments are visible
  * in the process list. The SDK reads the files, and reloads them when they change.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import type * as Yaml from 'yaml';
 import type { SecurityOptions } from '../../client/index.js';
 import { field } from '../../env/json.js';
-import { onDemand } from '../../text/on-demand.js';
-import { readTextFile } from '../../text/text-file.js';
+import { FILE_LIMITS } from '../../text/file-limits.js';
+import { readWithin } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
+import { readYamlFile } from '../../text/yaml-source.js';
 import { DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
-
-const yaml = onDemand<typeof Yaml>('yaml');
 
 export interface SecuritySource {
   readonly ca: string | undefined;
@@ -65,7 +63,7 @@ function caOfFile({ cluster, config, env }: SecuritySource): string | undefined 
     return undefined;
   const path = config ?? DEFAULT_CONFIG;
   if (!existsSync(path)) return undefined;
-  const document: unknown = yaml().parse(readTextFile(path));
+  const document = readYamlFile(path);
   const ca = field(field(field(document, 'security'), 'client'), 'ca');
   return typeof ca === 'string' ? resolve(dirname(path), ca) : undefined;
 }
@@ -73,7 +71,7 @@ function caOfFile({ cluster, config, env }: SecuritySource): string | undefined 
 /** Returns the path after a trial read, so that the error can name the option. @throws UsageError */
 export function readablePath(path: string, option: string): string {
   try {
-    readFileSync(path);
+    readWithin(path, FILE_LIMITS.credentialBytes);
     return path;
   } catch (error) {
     throw new UsageError(

@@ -3,15 +3,12 @@
  * followed by the members that joined later. Only `serve` and `start` validate the whole file.
  */
 import { existsSync } from 'node:fs';
-import type * as Yaml from 'yaml';
 import { field } from '../../env/json.js';
-import { onDemand } from '../../text/on-demand.js';
-import { readTextFile, TextFileError } from '../../text/text-file.js';
+import { InputError } from '../../text/file-error.js';
 import { UsageError } from '../../text/usage-error.js';
+import { readYamlFile } from '../../text/yaml-source.js';
 import { clusterPathsOf, DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
 import { unlistedNodes } from '../local-cluster/unlisted-nodes.js';
-
-const yaml = onDemand<typeof Yaml>('yaml');
 
 export interface SeedSource {
   readonly cluster: string | undefined;
@@ -64,13 +61,11 @@ export function splitSeeds(text: string, where: string): string[] {
 
 function seedsOfFile(path: string): string[] {
   const next = `check the cluster file ${path}, or name the nodes with --cluster host:port,...`;
-  const { parse, YAMLParseError } = yaml();
   let document: unknown;
   try {
-    document = parse(readTextFile(path));
+    document = readYamlFile(path);
   } catch (error) {
-    if (error instanceof TextFileError) throw new UsageError(error.message, next);
-    if (error instanceof YAMLParseError) throw new UsageError(`${path}: ${error.message}`, next);
+    if (error instanceof InputError) throw new UsageError(error.message, next);
     throw error;
   }
   const nodes = field(document, 'nodes');

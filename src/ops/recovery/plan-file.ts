@@ -48,7 +48,7 @@ export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void
 export function readPlan(path: string): RecoveryPlan {
   let read: Partial<PlanFile>;
   try {
-    read = JSON.parse(readDecoded(path)) as Partial<PlanFile>;
+    read = (JSON.parse(readDecoded(path)) ?? {}) as Partial<PlanFile>;
   } catch (error) {
     const why = error instanceof SyntaxError ? 'it is not JSON' : whyUnreadable(error);
     throw new UsageError(

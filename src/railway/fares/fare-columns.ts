@@ -46,12 +46,15 @@ export interface Heading {
   readonly sign: string;
 }
 
+/** A longer cell is not searched for a currency, because that search is quadratic. */
+const HEADING_LENGTH_MAX = 256;
+
 export function headingOf(text: string): Heading {
   const column = COLUMN_BY_NAME.get(columnName(text));
   // Only a bracket or the last word can be a currency. Its form is restricted, because words such as "all" are codes too.
   const [, label, bracketed, last] =
     /^(.+?)(?:\s*[([](?:in )?([^()[\]]+)[)\]]|(?: in |[\s_/,]+)([A-Z]{3}|(?<=^(?:[Ff]are|[Pp]rice)_)[a-z]{3}|\p{Sc}|元))$/u.exec(
-      text.normalize('NFKC'),
+      text.length > HEADING_LENGTH_MAX ? '' : text.normalize('NFKC'),
     ) ?? [];
   const sign = bracketed ?? last ?? '';
   if (
@@ -74,5 +77,5 @@ export const isRemarks = ({ label }: Heading): boolean => REMARKS.has(columnName
 export function classOfHeading(heading: Heading): string | undefined {
   const { column, label } = heading;
   if (column !== undefined || isRemarks(heading) || NO_CLASSES.has(columnName(label))) return undefined;
-  return label.replace(/^(fare|price)[\s_]+|[\s_]+(fare|price)$|票价$/i, '');
+  return label.replace(/^(fare|price)[\s_]+|(?<![\s_])[\s_]+(fare|price)$|票价$/i, '');
 }

@@ -10,6 +10,7 @@
  * Invalid or ambiguous input is rejected with its line number, because a wrongly guessed fare would be charged to buyers.
  */
 import { FileError } from '../../text/file-error.js';
+import { heapFault } from '../../text/heap-guard.js';
 import type { SheetRow } from '../../text/sheets.js';
 import { classKey } from './class-names.js';
 import { type Currency, currencyOf } from './fare-currency.js';
@@ -38,7 +39,7 @@ export function fareTableOf(path: string, sheets: readonly FareSheet[]): FareTab
 class Reading {
   readonly notes: string[];
   readonly #pairs = new Map<string, PairFare>();
-  readonly #rates = new Map<string, Rate & { readonly bands: Band[] }>();
+  readonly #rates = new Map<string, Omit<Rate, 'bands'> & { readonly bands: Map<number, Band> }>();
   readonly #positions = new Map<string, Position>();
 
   constructor(private readonly currency: Currency) {
@@ -47,16 +48,19 @@ class Reading {
 
   read(sheet: FareSheet): void {
     const numbers = new FareNumbers(sheet, this.currency);
-    this.notes.push(...sheet.notes);
-    for (const row of sheet.rows)
+    for (const note of sheet.notes) this.notes.push(note);
+    for (const row of sheet.rows) {
+      const fault = heapFault(1 + sheet.fareColumns.length);
+      if (fault !== undefined) throw sheet.error(row, fault);
       if (sheet.kind === 'pairs') this.#takePairs(sheet, row, numbers);
       else if (sheet.kind === 'rates') this.#takeRate(sheet, row, numbers);
       else this.#takePosition(sheet, row, numbers);
+    }
   }
 
   /** @throws FileError if a rate does not start at 0 km. */
   table(): FareTable {
-    const rates = [...this.#rates.values()];
+    const rates = [...this.#rates.values()].map((rate) => ({ ...rate, bands: [...rate.bands.values()] }));
     for (const { at, class: name, bands } of rates) {
       bands.sort((a, b) => a.fromKm - b.fromKm);
       if (bands[0]?.fromKm !== 0)
@@ -114,13 +118,13 @@ class Reading {
     const rate = this.#rates.get(classKey(className)) ?? {
       at: sheet.at(row),
       class: className,
-      bands: [],
+      bands: new Map<number, Band>(),
       step,
     };
     if (rate.step !== step)
       throw sheet.error(row, `class ${className} has a different rounded_to at ${rate.at}`);
-    const before = rate.bands.find((band) => band.fromKm === fromKm);
-    if (before === undefined) rate.bands.push({ fromKm, perKm });
+    const before = rate.bands.get(fromKm);
+    if (before === undefined) rate.bands.set(fromKm, { fromKm, perKm });
     else if (before.perKm !== perKm)
       throw sheet.error(
         row,

@@ -3,21 +3,22 @@
  * each file is classified by its name and then by its content. A file that may hold fares is never skipped silently: it is read,
  * or it causes an error. Any other visible file is listed as ignored in `FareTable.notes`.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, parse, resolve } from 'node:path';
 import { decodeText, EncodingError } from '../../text/encoding.js';
 import { FileError } from '../../text/file-error.js';
-import { formatBytes } from '../../text/format.js';
-import { csvSheet, type Sheet, workbookSheets } from '../../text/sheets.js';
+import { FILE_LIMITS } from '../../text/file-limits.js';
+import { csvSheet, type Sheet } from '../../text/sheets.js';
 import { TableError } from '../../text/table.js';
+import { readWithin, TextFileError } from '../../text/text-file.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
+import { workbookSheets } from '../../text/workbook.js';
 import { headerScore } from './fare-columns.js';
 import { fareTableOf } from './fare-files.js';
 import { FareSheet, findHeaderRow, isAmount } from './fare-sheet.js';
 import type { FareTable, SoldFares } from './fare-table.js';
 import { isFeedFolder, isGtfsFile, whyNoFeed, withFeedFares } from './gtfs-fares.js';
 
-const FILE_BYTES_MAX = 64 << 20;
 const FOLDER_DEPTH_MAX = 4;
 
 /** Files that a file manager does not show, or that a program keeps while a document is open. */
@@ -139,12 +140,7 @@ async function sheetsOf(
   isTable: boolean,
   encoding: string | undefined,
 ): Promise<readonly Sheet[]> {
-  const { size } = attempt(path, () => statSync(path));
-  if (size > FILE_BYTES_MAX)
-    throw new FileError([
-      `${path}: has ${formatBytes(size)}, and a fare file may have ${formatBytes(FILE_BYTES_MAX)}: split it, or move it out of the folder`,
-    ]);
-  const bytes = attempt(path, () => readFileSync(path));
+  const bytes = attempt(path, () => readWithin(path, FILE_LIMITS.fareBytes));
   const magic = bytes.toString('latin1', 0, 4);
   if (OTHER_SPREADSHEET.test(path) || (isTable && magic === '\xd0\xcf\x11\xe0'))
     throw new FileError([
@@ -181,6 +177,8 @@ function attempt<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
+    if (error instanceof TextFileError)
+      throw new FileError([`${error.message}: split it, or move it out of the folder`]);
     throw new FileError([`${path}: ${whyUnreadable(error)}`]);
   }
 }

@@ -1,14 +1,14 @@
 /** Gives access to the files of a GTFS feed in a folder or a zip archive. The feed may be at the top level or in one subfolder. */
 
 import { createReadStream } from 'node:fs';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { Readable } from 'node:stream';
-import { promisify } from 'node:util';
-import { crc32 } from '@node-rs/crc32';
-import { type Entry, fromBuffer, type Options, open as openZip, type ZipFile } from 'yauzl';
+import type { Entry } from 'yauzl';
 import { describe } from '../../env/describe.js';
 import { encodingNamed, type TextOrigin } from '../../text/encoding.js';
+import { FILE_LIMITS, statedLimit } from '../../text/file-limits.js';
+import { whyUnreadable } from '../../text/why-unreadable.js';
+import { ZipArchive, ZipError } from '../../text/zip-archive.js';
 import { type FeedFiles, feedFiles, ignoredFiles, usedFiles } from './feed-files.js';
 import { TimetableError } from './finding.js';
 
@@ -24,7 +24,7 @@ export interface FeedSource {
   isMisnamed(file: string): boolean;
   /** Returns where a file is, and the encoding that the user has named for the feed. */
   originOf(file: string): TextOrigin;
-  /** Streams a file, which must exist. @throws TimetableError during the iteration if the archive is corrupt */
+  /** Streams a file, which must exist. @throws TimetableError during the iteration if it is unreadable, corrupt or too large */
   read(file: string): AsyncIterable<Buffer>;
   close(): void;
 }
@@ -47,7 +47,7 @@ async function openFolder(path: string, encoding: string | undefined): Promise<F
   const files = feedFiles(paths, path);
   return {
     ...lookup(files, path, encoding),
-    read: (file) => createReadStream(join(path, files.paths.get(file) ?? file)),
+    read: (file) => contentOfFile(join(path, files.paths.get(file) ?? file)),
     close: () => undefined,
   };
 }
@@ -66,12 +66,13 @@ const lookup = (
 });
 
 async function openArchive(path: string, encoding: string | undefined): Promise<FeedSource> {
-  const { archive, entries } = await listArchive(path).catch((error: unknown) => {
+  const archive = await ZipArchive.open(path).catch((error: unknown) => {
     throw new TimetableError(
       `${path} is neither a folder nor a zip file that can be read: ${whyNot(path, error)}`,
     );
   });
   try {
+    const { entries } = archive;
     const files = feedFiles([...entries.keys()], path);
     return {
       ...lookup(files, path, encoding),
@@ -93,63 +94,43 @@ function whyNot(path: string, error: unknown): string {
     : why;
 }
 
-/** Streams a file from an archive and checks its CRC, because a corrupt archive could unpack to a valid but wrong timetable. */
-async function* contentOf(archive: ZipFile, entry: Entry | undefined, path: string): AsyncGenerator<Buffer> {
+function checkSize(name: string, bytes: number): void {
+  if (bytes > FILE_LIMITS.feedBytes.max)
+    throw new TimetableError(
+      `${name}: ${statedLimit(FILE_LIMITS.feedBytes)}: export only the trains to sell`,
+    );
+}
+
+async function* contentOfFile(path: string): AsyncGenerator<Buffer> {
+  try {
+    const found = await stat(path);
+    checkSize(path, found.size);
+    // A table is read twice, which a pipe does not allow.
+    if (!found.isFile()) throw new Error('it is not a regular file');
+    yield* createReadStream(path);
+  } catch (error) {
+    throw error instanceof TimetableError
+      ? error
+      : new TimetableError(`cannot read ${path}: ${whyUnreadable(error)}`);
+  }
+}
+
+async function* contentOf(
+  archive: ZipArchive,
+  entry: Entry | undefined,
+  path: string,
+): AsyncGenerator<Buffer> {
   if (entry === undefined) return;
-  const refuse = (why: string): never => {
-    throw new TimetableError(`${path}: ${entry.fileName} ${why}`);
-  };
-  if (entry.isEncrypted()) refuse('is locked with a password: unpack the archive, and import the folder');
-  let sum = 0;
+  if (entry.isEncrypted())
+    throw new TimetableError(
+      `${path}: ${entry.fileName} is locked with a password: unpack the archive, and import the folder`,
+    );
+  checkSize(`${path}: ${entry.fileName}`, entry.uncompressedSize);
   try {
-    for await (const chunk of (await openEntry(archive, entry)) as AsyncIterable<Buffer>) {
-      sum = crc32(chunk, sum);
-      yield chunk;
-    }
+    yield* archive.read(entry);
   } catch (error) {
-    refuse(`cannot be unpacked: ${describe(error)}: download the archive again`);
+    throw error instanceof ZipError
+      ? new TimetableError(`${path}: ${error.message}: download the archive again`)
+      : error;
   }
-  if (sum !== entry.crc32) refuse('is corrupt: download the archive again');
-}
-
-function openEntry(archive: ZipFile, entry: Entry): Promise<Readable> {
-  return new Promise((resolve, reject) => {
-    archive.openReadStream(entry, (error, stream) => (error ? reject(error) : resolve(stream)));
-  });
-}
-
-/** The record that ends a zip archive. Its last two bytes give the length of a comment that follows it. */
-const END_RECORD = { signature: 'PK\x05\x06', bytes: 22 };
-
-/** Opens an archive. Bytes after its end are ignored, as unzip does, because some download servers append an HTML page. */
-async function openZipFile(path: string): Promise<ZipFile> {
-  const options = { lazyEntries: true, autoClose: false };
-  try {
-    return await promisify<string, Options, ZipFile>(openZip)(path, options);
-  } catch (error) {
-    if (!describe(error).startsWith('Invalid comment length')) throw error;
-    const bytes = await readFile(path);
-    const commentAt = bytes.lastIndexOf(END_RECORD.signature, -END_RECORD.bytes) + END_RECORD.bytes;
-    bytes.writeUInt16LE(0, commentAt - 2);
-    return await promisify<Buffer, Options, ZipFile>(fromBuffer)(bytes.subarray(0, commentAt), options);
-  }
-}
-
-/** Opens an archive and lists its files by path. */
-async function listArchive(path: string): Promise<{ archive: ZipFile; entries: ReadonlyMap<string, Entry> }> {
-  const archive = await openZipFile(path);
-  return await new Promise((resolve, reject) => {
-    const entries = new Map<string, Entry>();
-    archive.on('entry', (entry: Entry) => {
-      const { fileName, crc32: sum } = entry;
-      const twin = entries.get(fileName);
-      if (twin !== undefined && twin.crc32 !== sum)
-        reject(new Error(`it has two different files named ${fileName}: create the archive again`));
-      if (!fileName.endsWith('/')) entries.set(fileName, entry);
-      archive.readEntry();
-    });
-    archive.on('end', () => resolve({ archive, entries }));
-    archive.on('error', reject);
-    archive.readEntry();
-  });
 }

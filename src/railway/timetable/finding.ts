@@ -2,6 +2,7 @@
  * Errors and warnings about a timetable. Each finding has a code, a file and a line. The codes are stable, but the wording of the
  * messages may change.
  */
+import { InputError } from '../../text/file-error.js';
 
 export type FindingCode =
   | 'MISSING_FILE'
@@ -44,7 +45,7 @@ export function formatFinding(finding: Finding): string {
 }
 
 /** The timetable cannot be read, or the import options do not fit it. */
-export class TimetableError extends Error {
+export class TimetableError extends InputError {
   override readonly name = 'TimetableError';
 
   /**

@@ -9,6 +9,7 @@ import { addDays, DAY_MS } from '../../rules/dates.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
 import { dayStartMs } from '../../rules/zone-offsets.js';
 import { parseDate } from '../../text/dates.js';
+import { heapFault } from '../../text/heap-guard.js';
 import { dateIn } from '../../text/time-zones.js';
 import { type Calendar, readCalendar } from './calendar.js';
 import type { TripProblem } from './calls.js';
@@ -202,6 +203,12 @@ interface Named extends Planned {
   readonly train: string;
 }
 
+/** The plan grows with the trains times the dates, so a feed that fits into the heap may still have too many runs. */
+function checkHeap(runs: number): void {
+  const fault = heapFault(runs);
+  if (fault !== undefined) throw new TimetableError(fault, [], 'import fewer dates at once, with --days');
+}
+
 class Planner {
   readonly #input: PlannerInput;
   readonly #refusals = new RefusalList();
@@ -329,7 +336,11 @@ class Planner {
   /** Lists the trains of each date. A through train belongs to the line of its first part. */
   #placeTrains(lines: ReadonlySet<string> | undefined): void {
     const { trips, calendar, throughTrains } = this.#input;
-    const byDay = groupBy(trips, ({ service }) => calendar.daysOf(service));
+    const byDay = groupBy(trips, ({ service }) => {
+      const days = calendar.daysOf(service);
+      checkHeap(days.length);
+      return days;
+    });
     const trains = this.#dates.map((_, day) =>
       throughTrains.join(byDay.get(day) ?? []).filter(({ route }) => lines?.has(route.line) ?? true),
     );
@@ -357,6 +368,7 @@ class Planner {
   }
 
   #nameRunsOf(date: { date: string; planned: Planned[]; runs: readonly Named[] }): void {
+    checkHeap(date.planned.length);
     const { named, twice } = nameRuns(date.planned);
     for (const { trip, as } of twice) {
       const message = `trip ${as.id} (trips.txt:${as.fileLine}) is the same train on ${date.date}: it has ${trip.number === '' ? '' : 'the same number, and '}every station of this trip at the same time`;

@@ -9,6 +9,7 @@
 
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
+import { CallIndex, type CallRange } from './call-index.js';
 import { groupBy } from './group-by.js';
 import type { SeatLayout } from './layout/seat-layouts.js';
 import type { FeedTrip } from './trips.js';
@@ -28,9 +29,15 @@ export interface RunNames<T extends OfTrip> {
 export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
   const related = groupBy(planned, ({ trip }) => identitiesOf(trip));
   const covered = new Map<T, T>();
+  const calls = new CallIndex<T>(({ trip: { stations, times } }) =>
+    Array.from(times, (timeS, at) => [stations[at >> 1]!.code, timeS]),
+  );
   for (const each of planned) {
+    const { stations, times } = each.trip;
+    // A trip that covers this one has its first call.
+    const firstCall = (): CallRange[] => [0, 1].map((at) => [stations[0]!.code, times[at]!, times[at]!]);
     const as = identitiesOf(each.trip)
-      .flatMap((identity) => related.get(identity) ?? [])
+      .flatMap((identity) => calls.within(related.get(identity), firstCall))
       .find((other) => other !== each && replaces(other, each));
     if (as !== undefined) covered.set(each, as);
   }

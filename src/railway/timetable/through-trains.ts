@@ -8,6 +8,7 @@
 
 import { SAME_TIME_S } from '../../rules/trains/shared-seats.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
+import { CallIndex, type CallRange } from './call-index.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
@@ -60,15 +61,27 @@ export function linksOf<Trip extends LinkableTrip>(
   ];
   const starting = groupBy(trips, (trip) => [trip.id, ...keysAt(trip, trip.stations[0]?.code ?? '')]);
   const declared = groupBy(transfers.keys(), (key) => key.split('\n', 1));
+  const starts = new CallIndex<Trip>(({ stations, times }) => [[stations[0]?.code ?? '', times[1] ?? 0]]);
   return trips.flatMap((from) => {
-    const keys = [
-      ...(declared.get(from.id) ?? []).map((key) => key.slice(from.id.length + 1)),
-      ...from.stations.slice(1).flatMap(({ code }) => keysAt(from, code)),
-    ];
-    const others = new Set(keys.flatMap((key) => starting.get(key) ?? []));
+    const others = new Set([
+      ...(declared.get(from.id) ?? []).flatMap((key) => starting.get(key.slice(from.id.length + 1)) ?? []),
+      ...from.stations
+        .slice(1)
+        .flatMap(({ code }) => keysAt(from, code))
+        .flatMap((key) => starts.within(starting.get(key), () => continuingRanges(from))),
+    ]);
     return [...others].flatMap((to) => linkOf(from, to, transfers.get(`${from.id}\n${to.id}`)) ?? []);
   });
 }
+
+/** Returns where and when a trip starts if it continues this one without an in-seat transfer. */
+const continuingRanges = ({ stations, times }: LinkableTrip): CallRange[] =>
+  stations.map(({ code }, at) => {
+    const [arrivalS = 0, departureS = 0] = [times[2 * at], times[2 * at + 1]];
+    return at === stations.length - 1
+      ? [code, arrivalS, arrivalS + WAIT_S_MAX]
+      : [code, departureS - SAME_TIME_S, departureS + SAME_TIME_S];
+  });
 
 function linkOf<Trip extends LinkableTrip>(
   from: Trip,

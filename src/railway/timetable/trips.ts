@@ -2,6 +2,8 @@
 
 import { NAME_LENGTH_MAX, NAME_SHAPE, STOP_TIME_S_MAX } from '../../rules/trains/run-limits.js';
 import { labelsOf, type StopLabels } from '../../rules/trains/stop-labels.js';
+import { FILE_LIMITS, statedLimit } from '../../text/file-limits.js';
+import { heapFault } from '../../text/heap-guard.js';
 import type { CsvRow } from '../../text/table.js';
 import { wholeNumber } from '../../text/whole-number.js';
 import type { Calendar } from './calendar.js';
@@ -97,6 +99,7 @@ class TripReader {
   /** Whether any trip, on any date, has a trip_short_name, and whether any has a value in the `numberBy` column. */
   #hasShortNames = false;
   #hasNamedColumn = false;
+  #departures = 0;
 
   constructor(readonly parts: FeedParts) {}
 
@@ -201,7 +204,14 @@ class TripReader {
     }));
     const found = departuresOf(row);
     if ('reason' in found) repeats.problem ??= found;
-    else repeats.departures.push(...found);
+    else {
+      repeats.departures.push(...found);
+      this.#departures += found.length;
+    }
+    if (this.#departures > FILE_LIMITS.repeatedTrains.max) {
+      const message = `${statedLimit(FILE_LIMITS.repeatedTrains)}: check headway_secs, or export only the trains to sell`;
+      this.parts.findings.fail('BAD_VALUE', 'frequencies.txt', row.line, message);
+    }
   }
 
   stopTime(row: CsvRow): void {
@@ -267,6 +277,8 @@ class TripReader {
     return [...this.#trips.values()].flatMap((trip) => {
       const calls = trip.problem ?? callsOf(this.#calls.get(trip.id) ?? [], trip.fileLine);
       this.#calls.delete(trip.id);
+      const fault = heapFault(1 + (this.#repeats.get(trip.id)?.departures.length ?? 0));
+      if (fault !== undefined) this.parts.findings.fail('BAD_CSV', 'trips.txt', trip.fileLine, fault);
       if ('reason' in calls) return [{ ...trip, problem: calls }];
       const stations = calls.map((call) => call.station);
       const times = Int32Array.from(calls.flatMap((call) => [call.arrival, call.departure]));

@@ -1,11 +1,10 @@
 /** Opens the target and reads the keys that the cluster file or the command line names. */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
 import { describe } from '../../../env/describe.js';
 import { realClock } from '../../../server/main/real-env.js';
-import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { readYamlFile } from '../../../text/yaml-source.js';
 import { DEFAULT_KEEP_MS, misreadSetting, s3PlaceOf } from '../../config/backup-section.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../local-cluster/data-directory.js';
@@ -102,7 +101,7 @@ function refuseDroppedEndpoint(config: string | undefined): void {
   if (config === undefined && !existsSync(path)) return;
   let fault = `${path} has backup.endpoint`;
   try {
-    const file = parseDocument(readTextFile(path), { merge: true }).toJS() as {
+    const file = readYamlFile(path, { merge: true }) as {
       backup?: BackupValues;
     } | null;
     if (file?.backup?.endpoint === undefined) return;

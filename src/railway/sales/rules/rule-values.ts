@@ -39,7 +39,7 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 /** Reads `0`, or one or more numbers with their units, such as `1.5h` or `1h 30min`. @returns milliseconds */
 function durationIn(text: string): number | undefined {
   if (text === '0') return 0;
-  const parts = [...text.matchAll(/(\d[\d.,]*)\s*(\p{L}+)\s*/gu)];
+  const parts = [...text.matchAll(/(\d[\d.,]*)\s*(\p{L}+)\s*/guy)];
   if (text === '' || parts.map(([part]) => part).join('') !== text) return undefined;
   let ms = 0;
   for (const [, amount = '', unit = ''] of parts)

@@ -1,8 +1,10 @@
 /** Reads the message templates: the built-in ones, and a railway's own templates that override them. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText, EncodingError } from '../../../text/encoding.js';
 import { FileError } from '../../../text/file-error.js';
+import { FILE_LIMITS } from '../../../text/file-limits.js';
+import { readWithin } from '../../../text/text-file.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
 import { TEMPLATE_NAMES, type TemplateFile, Templates } from '../notifications/templates.js';
 
@@ -59,7 +61,7 @@ function namesIn(folder: string): readonly string[] {
 }
 
 function textOf(path: string): string {
-  const bytes = readable(path, () => readFileSync(path));
+  const bytes = readable(path, () => readWithin(path, FILE_LIMITS.textBytes));
   try {
     return decodeText(bytes, { path });
   } catch (error) {

@@ -3,6 +3,7 @@
  * unambiguous: `{{train}}`, `${train}`, full-width braces and a `Subject:` label. Anything else that looks like a field, a header
  * or markup is rejected, because buyers would receive it literally.
  */
+import { DIAGNOSTICS_MAX } from '../../../text/file-error.js';
 import { FIELDS, type FieldName, isField } from './fields.js';
 
 /** Literal text, or a field to fill in. */
@@ -35,8 +36,8 @@ const NOT_TEXT = /(?!\t)[\p{Cc}\ufffd]/u;
 export function parseTemplate(path: string, text: string): ParsedTemplate {
   const all = text
     .replaceAll('\ufeff', '')
-    .replace(/\p{Cc}+$/u, '') // Some programs end a file with NUL or Ctrl-Z.
-    .split(/\r*\n|[\r\v\u0085\u2028\u2029]/);
+    .replace(/(?<!\p{Cc})\p{Cc}+$/u, '') // Some programs end a file with NUL or Ctrl-Z.
+    .split(/(?<!\r)\r*\n|[\r\v\u0085\u2028\u2029]/);
   const refused = (at: number, cause: string) => ({
     lines: [],
     diagnostics: [`${path}:${at + 1}: ${cause}`],
@@ -55,7 +56,9 @@ export function parseTemplate(path: string, text: string): ParsedTemplate {
   const diagnostics: string[] = [];
   let isHead = true;
   const lines = all.slice(first).map((written, at) => {
-    const report = (cause: string) => diagnostics.push(`${path}:${first + at + 1}: ${cause}`);
+    const report = (cause: string): void => {
+      if (diagnostics.length < DIAGNOSTICS_MAX) diagnostics.push(`${path}:${first + at + 1}: ${cause}`);
+    };
     const line = (at === 0 ? written.replace(SUBJECT_LABEL, '') : written).trimEnd();
     if (at === 0 && line === '') report('the subject is empty: write it on this line');
     isHead &&= line !== '';
@@ -78,7 +81,8 @@ function partsOf(line: string, report: (cause: string) => void): readonly Part[]
     }
     const field = piece
       .normalize('NFKC')
-      .replace(/^\$?\{+\s*|\s*\}+$/g, '')
+      .replace(/^\$?\{+|\}+$/g, '')
+      .trim()
       .toLowerCase();
     if (isField(field)) return { field };
     report(`there is no field ${piece}: use one of ${NAMES.map((name) => `{${name}}`).join(' ')}`);
@@ -87,7 +91,7 @@ function partsOf(line: string, report: (cause: string) => void): readonly Part[]
 }
 
 function literalProblem(text: string): string | undefined {
-  const [brace] = /\S*[{}｛｝]\S*/.exec(text) ?? [];
+  const brace = text.split(/\s+/).find((word) => /[{}｛｝]/.test(word));
   if (brace !== undefined) return `"${brace}" has a brace without its pair: write a field as {train}`;
   const [foreign] = FOREIGN_FIELD.exec(text) ?? [];
   if (foreign !== undefined)

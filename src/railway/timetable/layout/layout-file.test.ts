@@ -149,7 +149,7 @@ describe('a layout file that is wrong', () => {
     ['has too many coaches', file(COACH.replace('1', '101-133')), '33 coaches, at most 32'],
     ['has no rules', `layouts:\n  one: { coaches: [${COACH}] }\n`, 'rules'],
     ['is no YAML', 'layouts: [', 'l.yaml:1:'],
-    ['names an alias that is not there', 'layouts: *a\n', 'l.yaml:1:1: Unresolved alias'],
+    ['names an alias that is not there', 'layouts: *a\n', 'l.yaml:1:10: *a is read as an alias'],
     ['is empty', '', 'l.yaml:1:1: the file: is not a YAML mapping: it is empty, or it is the wrong file'],
     ['is a table', 'stop_id,stop_name\nK,Ulm\n', 'it is empty, or it is the wrong file'],
     ['has a key twice', 'layouts: {}\nlayouts: {}\n', 'l.yaml:2:1: '],

@@ -21,6 +21,7 @@ import {
   soldSection,
   trainNumbers,
 } from '../../../rules/trains/shared-seats.js';
+import { CallIndex, type CallRange, type TimedCall } from '../call-index.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
 import type { MatchedFeed, MatchedRun } from './match-feed.js';
@@ -151,6 +152,7 @@ class Portions {
   /** The plans that differ from the feed's, by the `idOf` their run. Undefined if the run is neither published nor amended. */
   readonly changed = new Map<string, PlannedRun | undefined>();
   readonly #unmatched: Index;
+  readonly #calls = new CallIndex(callsOf);
   #days: { readonly claims: readonly Claim[]; readonly index: Index }[] = [];
 
   constructor(unmatched: readonly Claim[]) {
@@ -174,7 +176,13 @@ class Portions {
     const indexes = [this.#unmatched, ...this.#days.map(({ index }) => index)];
     const near = new Set<Claim>();
     for (const key of keysOf(claim))
-      for (const index of indexes) for (const other of index.get(key) ?? []) near.add(other);
+      for (const index of indexes) {
+        // Only an unmatched run can be stale.
+        const reachS = index === this.#unmatched ? MOVED_MS_MAX / 1_000 : SAME_TIME_S;
+        const ranges = (): CallRange[] =>
+          callsOf(claim).map(([station, atS]) => [station, atS - reachS, atS + reachS]);
+        for (const other of this.#calls.within(index.get(key), ranges)) near.add(other);
+      }
     near.delete(claim);
     const rivals: { other: Claim; section: Section }[] = [];
     for (const other of near) {
@@ -256,6 +264,17 @@ function retimed(onSale: RunPlan, plan: RunPlan): RunPlan[] {
     { ...onSale, dayStartMs: plan.dayStartMs + 1_000 * (stop.departureS - before.departureS) },
   ];
 }
+
+/** Returns the arrivals and departures of all plans of a train, under both the code and the name of each station. */
+const callsOf = ({ onSale, wanted }: Claim): TimedCall[] =>
+  [...new Set([...onSale, ...(wanted ? [wanted] : [])])].flatMap(({ stops, dayStartMs }) =>
+    stops.flatMap(({ station, name, arrivalS, departureS }) =>
+      [...new Set([arrivalS, departureS])].flatMap((timeS): TimedCall[] => [
+        [station, dayStartMs / 1_000 + timeS],
+        [name, dayStartMs / 1_000 + timeS],
+      ]),
+    ),
+  );
 
 /** Two trains are compared only if they have one of these keys in common. */
 const keysOf = ({ numbers, vehicles, onSale, wanted }: Claim): string[] => [

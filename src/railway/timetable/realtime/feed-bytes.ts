@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { describe } from '../../../env/describe.js';
+import { FILE_LIMITS } from '../../../text/file-limits.js';
 import { formatDuration, formatSize } from '../../../text/quantities.js';
 import { TimetableError } from '../finding.js';
 
@@ -11,7 +12,7 @@ export interface FeedLimits {
   readonly timeoutMs: number;
 }
 
-const LIMITS: FeedLimits = { bytesMax: 32 * 1024 * 1024, timeoutMs: 20_000 };
+const LIMITS: FeedLimits = { bytesMax: FILE_LIMITS.realtimeBytes.max, timeoutMs: 20_000 };
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 20;
 

@@ -5,8 +5,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { deflateRawSync } from 'node:zlib';
-import { crc32 } from '@node-rs/crc32';
+import { zipOf } from '../../../text/testing/archives.js';
 import { parseLayouts } from '../layout/layout-file.js';
 import { readTimetable } from '../read-timetable.js';
 import type { TimetableOptions, TimetablePlan } from '../timetable-plan.js';
@@ -77,36 +76,7 @@ export function writeZip(files: FeedFiles, prefix = ''): string {
 /** Writes a zip archive with exactly these files, keyed by their paths in it, and returns its path. */
 export function writeArchive(files: FeedFiles): string {
   const path = join(mkdtempSync(join(tmpdir(), 'railkv-zip-')), 'feed.zip');
-  const named = Object.entries(files).flatMap(([name, content]) =>
-    content === undefined ? [] : [{ name: Buffer.from(name), content: Buffer.from(content) }],
-  );
-  const bodies: Buffer[] = [];
-  const directory: Buffer[] = [];
-  let offset = 0;
-  for (const { name, content } of named) {
-    const packed = deflateRawSync(content);
-    const common = Buffer.alloc(26);
-    common.writeUInt16LE(20, 0); // version needed
-    common.writeUInt16LE(0x800, 2); // names are UTF-8
-    common.writeUInt16LE(8, 4); // deflate
-    common.writeUInt32LE(crc32(content), 10);
-    common.writeUInt32LE(packed.length, 14);
-    common.writeUInt32LE(content.length, 18);
-    common.writeUInt16LE(name.length, 22);
-    bodies.push(Buffer.from('PK\x03\x04', 'latin1'), common, name, packed);
-    const rest = Buffer.alloc(14);
-    rest.writeUInt32LE(offset, 10);
-    directory.push(Buffer.from('PK\x01\x02\x14\x00', 'latin1'), common, rest, name);
-    offset += 4 + common.length + name.length + packed.length;
-  }
-  const listed = Buffer.concat(directory);
-  const end = Buffer.alloc(22);
-  end.write('PK\x05\x06', 'latin1');
-  end.writeUInt16LE(named.length, 8);
-  end.writeUInt16LE(named.length, 10);
-  end.writeUInt32LE(listed.length, 12);
-  end.writeUInt32LE(offset, 16);
-  writeFileSync(path, Buffer.concat([...bodies, listed, end]));
+  writeFileSync(path, zipOf(files));
   return path;
 }
 

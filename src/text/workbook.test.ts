@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import { FILE_LIMITS, statedLimit } from './file-limits.js';
+import { rowXml, workbookFiles, zipOf } from './testing/archives.js';
+import { workbookSheets } from './workbook.js';
+
+async function rowsOf(...parts: Parameters<typeof workbookFiles>) {
+  const [sheet] = await workbookSheets(zipOf(workbookFiles(...parts)));
+  return sheet?.rows.map(({ line, cells }) => [line, ...cells]);
+}
+
+describe('a workbook', () => {
+  it('gives only the cells with a value, whatever range it states', async () => {
+    const last = '<row r="1048576"><c r="AMJ1048576" s="0"/></row>';
+    const sheet = `<dimension ref="A1:AMJ1048576"/><sheetData>${rowXml('A', 5)}${last}</sheetData>`;
+    expect(await rowsOf(sheet)).toEqual([[1, 'A', '5']]);
+  });
+
+  it('places cells by their addresses, with or without a namespace prefix', async () => {
+    const sheet = `<x:row r="3"><x:c r="C3"><x:v>1</x:v></x:c></x:row>${rowXml('next')}`;
+    expect(await rowsOf(sheet)).toEqual([
+      [3, '', '', '1'],
+      [4, 'next', '', ''],
+    ]);
+  });
+
+  it('gives the text of each type of cell', async () => {
+    const strings =
+      '<si><r><t>Köln</t></r> <r><t xml:space="preserve"> Hbf</t></r><rPh><t>ケルン</t></rPh></si>';
+    const cells = [
+      '<c t="s"><v>0</v></c>',
+      '<c t="str"><f>A1</f><v>a &amp; b_x000D_c</v></c>',
+      '<c><f>0.1+0.2</f><v>0.30000000000000004</v></c>',
+      '<c t="e"><v>#N/A</v></c>',
+      '<c t="b"><v>1</v></c>',
+      '<c t="d"><v>2027-01-02T10:00:00</v></c>',
+      '<c><v>1.748</v></c>',
+    ];
+    expect(await rowsOf(`<row>${cells.join('')}</row>`, { strings })).toEqual([
+      [1, 'Köln Hbf', 'a & b c', '0.3', '', 'true', '2027-01-02', '1.7480'],
+    ]);
+  });
+
+  it.each([
+    [14, '', '2027-01-01'],
+    [164, '[$-804]yyyy&quot;年&quot;m&quot;月&quot;;@', '2027-01-01'],
+    [164, 'mm:ss.00', '2027-01-01'],
+    [164, '#,##0.00 &quot;DM&quot;;[Red]-0', '46388'],
+    [164, 'General\\ \\k\\m', '46388'],
+    [4, '', '46388'],
+  ])('shows a number with format %i %s as %s', async (id, code, text) => {
+    const format = code === '' ? '' : `<numFmts><numFmt numFmtId="${id}" formatCode="${code}"/></numFmts>`;
+    const styles = `${format}<cellStyleXfs><xf numFmtId="22"/></cellStyleXfs><cellXfs><xf/><xf numFmtId="${id}"/></cellXfs>`;
+    expect(await rowsOf('<row><c s="1"><v>46388</v></c></row>', { styles })).toEqual([[1, text]]);
+  });
+
+  it('counts dates from 1904 if it says so', async () => {
+    const parts = {
+      styles: '<cellXfs><xf numFmtId="14"/></cellXfs>',
+      workbook: '<workbookPr date1904="1"/>',
+    };
+    expect(await rowsOf(rowXml(1), parts)).toEqual([[1, '1904-01-02']]);
+  });
+});
+
+describe('a workbook is refused', () => {
+  const longString = `<si><t>${'x'.repeat(30_000)}</t></si>`;
+
+  it.each([
+    ['a missing shared string', '<row><c t="s"><v>7</v></c></row>', 'invalid value 7'],
+    ['two values for one cell', '<row><c r="B1"/><c r="B1"/></row>', 'cell B1 is out of place'],
+    ['an unclosed element', '<row>', 'xl/sheet.xml: Unexpected close tag'],
+    ['deep nesting', '<a>'.repeat(100), statedLimit(FILE_LIMITS.workbookDepth)],
+    ['a long cell', rowXml(' '.repeat(200_000)), statedLimit(FILE_LIMITS.rowLength)],
+    [
+      'a value in the last column',
+      `${rowXml(1).repeat(1_300)}<row><c r="XFD1301"><v>1</v></c></row>`,
+      statedLimit(FILE_LIMITS.fareCells),
+    ],
+    [
+      'one long string in many cells',
+      '<row><c t="s"><v>0</v></c></row>'.repeat(2_400),
+      statedLimit(FILE_LIMITS.fareText),
+    ],
+  ])('with %s', async (_what, sheet, message) => {
+    await expect(rowsOf(sheet, { strings: longString })).rejects.toThrow(message);
+  });
+
+  it.each([
+    [2 ** 30, statedLimit(FILE_LIMITS.workbookBytes)],
+    [10, 'too many bytes in the stream'],
+  ])('if its archive lists a sheet with %i bytes', async (bytes, message) => {
+    const packed = zipOf(workbookFiles(rowXml('A')), { 'xl/sheet.xml': bytes });
+    await expect(workbookSheets(packed)).rejects.toThrow(message);
+  });
+});
