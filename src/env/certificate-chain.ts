@@ -21,7 +21,12 @@ export function parseCertificates(pem: string): {
     if (block.startsWith('-----BEGIN ') && !block.includes('-----END ')) isComplete = false;
     else if (CERTIFICATE.test(block))
       try {
-        certificates.push(new X509Certificate(block));
+        const certificate = new X509Certificate(block);
+        // OpenSSL decodes the key and the dates only when they are used.
+        const validityMs = notAfterMs(certificate) - notBeforeMs(certificate);
+        if (certificate.publicKey.type === 'public' && !Number.isNaN(validityMs))
+          certificates.push(certificate);
+        else isComplete = false;
       } catch {
         isComplete = false;
       }

@@ -162,6 +162,18 @@ export function jobsOf(commit: string, options: JobOptions): Job[] {
         'test/sim/',
       ]),
     ),
+    job('fuzz', `node dist/test/fuzz/main.js --first ${first} --minutes 20`, [
+      ...src('text/', 'railway/timetable/', 'railway/fares/', 'railway/web/identity/', 'ops/config/'),
+      ...src(
+        'store/log/',
+        'store/snapshot/',
+        'store/level/',
+        'edge/identity/',
+        'env/',
+        'rules/orders/barcode',
+      ),
+      'test/fuzz/',
+    ]),
     job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/')),
     job('sim/years', `node dist/test/sim/years/main.js ${first}`, [
       ...STORAGE,

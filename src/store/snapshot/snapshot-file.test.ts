@@ -1,3 +1,4 @@
+import { crc32c } from '@node-rs/crc32';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { decodeFrames, encodeFrame, SNAPSHOT_FILE_MARK } from './snapshot-file.js';
 
@@ -43,6 +44,14 @@ describe('reading a snapshot file', () => {
   it('reports the offset at which a truncated file ends', async () => {
     await expect(valuesOf(FILE.subarray(0, -1), 1_000)).rejects.toThrow(
       `at byte ${FILE.length - 1}: the file is truncated by at least 1 bytes`,
+    );
+  });
+
+  it('reports the offset of a frame that has a valid checksum but is not a chunk', async () => {
+    const frame = Buffer.from('0000000100000000ff', 'hex');
+    frame.writeUInt32BE(crc32c(frame.subarray(8)), 4);
+    await expect(valuesOf(Buffer.concat([SNAPSHOT_FILE_MARK, frame]), 100)).rejects.toThrow(
+      'at byte 8: invalid frame content',
     );
   });
 

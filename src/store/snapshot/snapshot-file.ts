@@ -4,6 +4,7 @@
  * does.
  */
 import { crc32c } from '@node-rs/crc32';
+import { describe } from '../../env/describe.js';
 import { pb } from '../../proto/index.js';
 import type { GroupMeta } from '../state/group-meta.js';
 import { ownedSpans, TABLE_DIGESTS, TABLE_ROWS } from '../state/physical-key.js';
@@ -51,7 +52,12 @@ export async function* decodeFrames(
     if (length > FRAME_BYTES_MAX) throw damaged(name, at, `invalid frame length ${length}`);
     const payload = await reader.take(length);
     if (crc32c(payload) !== head.readUInt32BE(4)) throw damaged(name, at, 'frame checksum mismatch');
-    const chunk = pb.SnapshotChunk.decode(payload);
+    let chunk: pb.SnapshotChunk;
+    try {
+      chunk = pb.SnapshotChunk.decode(payload);
+    } catch (error) {
+      throw damaged(name, at, `invalid frame content (${describe(error)})`);
+    }
     ended = chunk.footer !== null && chunk.footer !== undefined;
     yield chunk;
   }
