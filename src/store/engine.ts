@@ -62,10 +62,9 @@ export interface Engine {
   compact(range: BoundedRange): Promise<void>;
   /**
    * Verifies the database's files, and describes the first corrupt one. A compaction that reads such a file fails every later write.
-   * An engine without real files does not implement it.
    * @param verifiedWithinMs a file is skipped if it has passed this recently
    */
-  corruptFile?(verifiedWithinMs: number): Promise<string | undefined>;
+  corruptFile(verifiedWithinMs: number): Promise<string | undefined>;
   close(): Promise<void>;
 }
 

@@ -177,7 +177,7 @@ export class Reclaimer {
   }
 
   async #isSound(verifiedWithinMs: number): Promise<boolean> {
-    const found = await this.parts.engine.corruptFile?.(verifiedWithinMs);
+    const found = await this.parts.engine.corruptFile(verifiedWithinMs);
     if (found !== undefined && found !== this.corruptFile)
       this.parts.env.log.error({ why: found }, 'compactions stopped, because a table is corrupt');
     this.corruptFile = found;

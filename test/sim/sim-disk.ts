@@ -279,6 +279,7 @@ const readsOf = (engine: Engine): Omit<Engine, 'write' | 'clear'> => ({
   snapshot: () => engine.snapshot(),
   sizeOf: (range) => engine.sizeOf(range),
   compact: (range) => engine.compact(range),
+  corruptFile: (withinMs) => engine.corruptFile(withinMs),
   close: () => engine.close(),
 });
 

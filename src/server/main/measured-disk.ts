@@ -32,6 +32,7 @@ function measuredEngine(engine: Engine, name: string, nowMs: () => number, measu
     snapshot: (options) => engine.snapshot(options),
     sizeOf: (range) => engine.sizeOf(range),
     compact: (range) => engine.compact(range),
+    corruptFile: (withinMs) => engine.corruptFile(withinMs),
     close: () => engine.close(),
   };
 }

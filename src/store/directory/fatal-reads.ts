@@ -46,7 +46,7 @@ export function withFatalReads(engine: Engine, env: Env): Engine {
     },
     sizeOf: (range) => engine.sizeOf(range),
     compact: (range) => engine.compact(range),
-    corruptFile: async (withinMs) => await engine.corruptFile?.(withinMs),
+    corruptFile: (withinMs) => engine.corruptFile(withinMs),
     close: () => engine.close(),
   };
 }

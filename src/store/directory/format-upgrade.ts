@@ -23,7 +23,7 @@ export function withFormatUpgrade(engine: Engine, identity: OpenIdentity): Engin
     snapshot: (options) => engine.snapshot(options),
     sizeOf: (range) => engine.sizeOf(range),
     compact: (range) => engine.compact(range),
-    corruptFile: async (withinMs) => await engine.corruptFile?.(withinMs),
+    corruptFile: (withinMs) => engine.corruptFile(withinMs),
     close: () => engine.close(),
   };
 }

@@ -247,6 +247,8 @@ export class MemoryEngine implements Engine {
 
   async compact(): Promise<void> {}
 
+  async corruptFile(): Promise<undefined> {}
+
   close(): Promise<void> {
     const closing = this.owner.perform(this.#operation('close', 0, false), () => this.onClose());
     this.#closed = true;
