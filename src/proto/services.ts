@@ -528,6 +528,9 @@ export const QUERIES = pathsOf(rowsOf(CLIENT_SERVICES), ({ batched }) => batched
 /** The queries whose result depends on the caller. */
 export const PERSONAL_QUERIES = pathsOf(rowsOf(CLIENT_SERVICES), ({ batched }) => batched === 'personal');
 
+/** The paths of the calls that may wait for a change. */
+export const WAITING_CALLS = pathsOf(rowsOf(CLIENT_SERVICES), ({ work }) => work === 'wait');
+
 /** The paths of the methods that Calls.Stream carries: those that are called for every order. */
 export const STREAMED_CALLS = pathsOf(rowsOf(ORDER_SERVICES), ({ batched }) => batched !== undefined);
 

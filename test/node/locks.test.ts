@@ -121,6 +121,20 @@ describe('a lock', () => {
 });
 
 describe('the waiters of a lock', () => {
+  it('that find the queue full are all served, and a handover wakes none of them', async () => {
+    const first = await kv.lock('job');
+    const value = 'v'.repeat(60_000); // Four such waiters fill the queue.
+    const turns = Array.from({ length: 40 }, () =>
+      other.kv.lock('job', { value }).then((lock) => lock.release()),
+    );
+    await driver.sleep(500);
+    const acquire = vi.spyOn(LockKey.prototype, 'acquire');
+    await driver.drive(first.release());
+    await driver.sleep(300);
+    expect(acquire).not.toHaveBeenCalled();
+    expect(await driver.drive(Promise.all(turns))).toEqual(Array(40).fill(true));
+  });
+
   it('are served in order of arrival, after a split and the loss of the leader', async () => {
     const first = await kv.lock('job');
     const names = ['a', 'b', 'c', 'd'];

@@ -6,6 +6,7 @@ import type { pb } from '../../proto/index.js';
 import {
   ADMIN,
   CALLER_METADATA,
+  CHANGES,
   CLUSTER_METADATA,
   KV,
   PLACEMENT,
@@ -246,4 +247,35 @@ test('a purchase fails cleanly if its client is closed in the same turn', async 
   await transport.close();
   await until(() => told.length === 1);
   expect(told).toEqual(['SHUTTING_DOWN']);
+});
+
+test('calls that wait for a change leave room for other calls, however many they are', async () => {
+  const node = new Server({ 'grpc.max_concurrent_streams': 1_000 });
+  let waiting = 0;
+  node.addService(
+    { keys: CHANGES.keys, getCluster: PLACEMENT.getCluster },
+    {
+      keys: () => {
+        waiting += 1;
+      },
+      getCluster: (_: unknown, callback: (error: null, response: object) => void) =>
+        callback(null, { revision: 7 }),
+    },
+  );
+  const port = await new Promise((resolve) =>
+    node.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, bound) => resolve(bound)),
+  );
+  const attempt = { metadata: METADATA, timeoutMs: 60_000 };
+  try {
+    for (let at = 0; at < 1_100; at += 1)
+      transport.unary(`127.0.0.1:${port}`, CHANGES.keys, {}, attempt).catch(() => {});
+    await until(
+      () => waiting === 1_100,
+      () => waiting,
+    );
+    const answer = await transport.unary(`127.0.0.1:${port}`, PLACEMENT.getCluster, {}, attempt);
+    expect(answer).toMatchObject({ revision: 7 });
+  } finally {
+    node.forceShutdown();
+  }
 });

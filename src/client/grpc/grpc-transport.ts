@@ -1,5 +1,6 @@
 /**
- * Implements `ClientTransport` with gRPC, using one connection per node and no retries. An address may be a DNS name. grpc-js then
+ * Implements `ClientTransport` with gRPC, with no retries, and with one connection per node unless many calls wait.
+ * An address may be a DNS name. grpc-js then
  * connects to the first record that accepts, tries the next one after 250 ms, and resolves the name again if none accepts or the
  * connection closes.
  */
@@ -20,6 +21,7 @@ import {
   type Method,
   STATUS_DETAILS_METADATA,
   TOKEN_METADATA,
+  WAITING_CALLS,
 } from '../../proto/services.js';
 import { errorFromStatus } from '../../proto/status-details.js';
 import type {
@@ -59,9 +61,23 @@ const CHANNEL: ChannelOptions = {
 /** The longest that any call waits for a connection. */
 const CONNECT_MS_MAX = 5_000;
 
+/**
+ * The most calls on one connection that wait for a change. Further ones get further connections, because a node allows 1,000
+ * concurrent calls on each, and all other calls would queue behind them.
+ */
+const WAITING_PER_CONNECTION = 500;
+
 /** A call that is cancelled when the transport closes. */
 interface Cancellable {
   cancel(): void;
+}
+
+/** One of the connections to an address. */
+interface Lane {
+  readonly address: string;
+  readonly connection: Connection;
+  /** The calls on it that may wait for a change. */
+  waiting: number;
 }
 
 export class GrpcTransport implements ClientTransport {
@@ -72,7 +88,7 @@ export class GrpcTransport implements ClientTransport {
   #currentTls: TlsOptions | undefined;
   #secure: SecureChannels | undefined;
   readonly #token: () => string | undefined;
-  readonly #connections = new Map<string, Connection>();
+  readonly #connections = new Map<string, Lane[]>();
   readonly #calls = new Slab<Cancellable>();
   #closed = false;
 
@@ -92,16 +108,33 @@ export class GrpcTransport implements ClientTransport {
     this.#files.start();
   }
 
-  unary<Q, DQ extends Q, R, DR extends R>(
+  async unary<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
     request: Q,
     attempt: Attempt,
   ): Promise<DR> {
+    const waits = WAITING_CALLS.has(method.path);
+    const lane = this.#lane(address, waits);
+    if (waits) lane.waiting += 1;
+    try {
+      return await this.#unaryOn(lane, method, request, attempt);
+    } finally {
+      if (waits) lane.waiting -= 1;
+    }
+  }
+
+  #unaryOn<Q, DQ extends Q, R, DR extends R>(
+    lane: Lane,
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    attempt: Attempt,
+  ): Promise<DR> {
+    const { address } = lane;
     const { timeoutMs, signal } = attempt;
     return new Promise((resolve, reject) => {
       const bytes = method.requestSerialize(request); // grpc-js would report an encoding error as INTERNAL.
-      this.#whenConnected(address, attempt, reject, (channel, headers, deadline) => {
+      this.#whenConnected(lane, attempt, reject, (channel, headers, deadline) => {
         const call = channel.makeUnaryRequest<Buffer, DR>(
           method.path,
           identity,
@@ -134,7 +167,7 @@ export class GrpcTransport implements ClientTransport {
     // The listener catches an error that precedes the iteration, and ignores the one that cancelling causes.
     const errors: Error[] = [];
     const call = await new Promise<ClientReadableStream<DR>>((resolve, reject) =>
-      this.#whenConnected(address, attempt, reject, (channel, headers, deadline) =>
+      this.#whenConnected(this.#lane(address), attempt, reject, (channel, headers, deadline) =>
         resolve(
           channel
             .makeServerStreamRequest<Buffer, DR>(
@@ -166,16 +199,15 @@ export class GrpcTransport implements ClientTransport {
   /**
    * Calls `start` once the address is connected or has refused the connection, and otherwise `fail`. Connecting may take half of the
    * attempt, within the limits CONNECT_MS and CONNECT_MS_MAX, so that the caller has time left for another address.
-   * @throws RailkvError if the transport is closed or its credentials are invalid, or the reason of a signal that has aborted.
+   * @throws RailkvError if the token is invalid, or the reason of a signal that has aborted.
    */
   #whenConnected(
-    address: string,
+    { address, connection }: Lane,
     { metadata, timeoutMs, signal }: Attempt,
     fail: (error: Error) => void,
     start: (channel: Client, headers: Metadata, deadline: number) => void,
   ): void {
     if (signal?.aborted === true) throw abortReason(signal);
-    const connection = this.#connection(address);
     const headers = this.#headers(metadata);
     const deadline = Date.now() + timeoutMs;
     const limitMs = Math.min(timeoutMs, CONNECT_MS_MAX, Math.max(CONNECT_MS, timeoutMs / 2));
@@ -207,7 +239,7 @@ export class GrpcTransport implements ClientTransport {
     let connection: Connection;
     let headers: Metadata;
     try {
-      connection = this.#connection(address);
+      connection = this.#lane(address).connection;
       headers = this.#headers(metadata);
     } catch (error) {
       return unopened(() =>
@@ -234,9 +266,9 @@ export class GrpcTransport implements ClientTransport {
   }
 
   #closeConnections(): void {
-    const connections = [...this.#connections.values()];
+    const connections = [...this.#connections.values()].flat();
     this.#connections.clear();
-    for (const connection of connections) connection.close();
+    for (const { connection } of connections) connection.close();
   }
 
   #headers({ caller, cluster }: CallMetadata): Metadata {
@@ -279,10 +311,12 @@ export class GrpcTransport implements ClientTransport {
     this.#closeConnections();
   }
 
-  #connection(address: string): Connection {
+  /** @throws RailkvError if the transport is closed or its credentials are invalid. */
+  #lane(address: string, waits = false): Lane {
     if (this.#closed) throw closedError();
     this.#reloadTls();
-    const known = this.#connections.get(address);
+    const lanes = this.#connections.get(address) ?? [];
+    const known = lanes.find(({ waiting }) => !waits || waiting < WAITING_PER_CONNECTION);
     if (known !== undefined) return known;
     const secure = this.#secure?.to(address);
     const options = {
@@ -292,8 +326,9 @@ export class GrpcTransport implements ClientTransport {
     };
     const closing = new ClosingCredentials(secure?.credentials ?? credentials.createInsecure());
     const connection = new Connection(() => new Client(address, closing, options));
-    this.#connections.set(address, connection);
-    return connection;
+    const lane = { address, connection, waiting: 0 };
+    this.#connections.set(address, [...lanes, lane]);
+    return lane;
   }
 }
 

@@ -288,8 +288,8 @@ export class Kv implements KvApi {
   async lock(key: string, options: KvLockOptions = {}): Promise<KvLock> {
     this.#check('lock', options);
     checkWatchable(checkString(key, 'key'), 'key');
-    const { context, commands, reads, feeds } = this;
-    return await acquireLock({ context, commands, reads, feeds }, key, options);
+    const { context, commands, reads } = this;
+    return await acquireLock({ context, commands, reads }, key, options);
   }
 
   async settle(key: string, requestId: string, options: SettleOptions = {}): Promise<KvSettlement> {

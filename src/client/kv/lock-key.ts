@@ -3,7 +3,6 @@
  * both they and the release are conditional on it, so a former holder cannot affect its successor.
  */
 import { fail } from '../../env/invariant.js';
-import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { txnProblem } from '../../proto/kv-txn.js';
 import { CHANGES } from '../../proto/services.js';
@@ -15,7 +14,6 @@ import type { Commands } from '../delivery/commands.js';
 import type { GroupRead, Reads } from '../delivery/reads.js';
 import { makeRandomId } from '../delivery/request-id.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
-import type { Feeds } from '../feed/feeds.js';
 import { watchedRange } from './key-ranges.js';
 
 /** How long one request waits for a handover. It also bounds how long a node that has vanished can hide one. */
@@ -25,7 +23,6 @@ export interface LockParts {
   readonly context: ClientContext;
   readonly commands: Commands;
   readonly reads: Reads;
-  readonly feeds: Feeds;
 }
 
 export class LockKey {
@@ -94,26 +91,6 @@ export class LockKey {
     const deadline = context.readDeadline({ ...call, timeoutMs });
     const { response } = await reads.through(range.start, 'session', deadline, ask, undefined, true);
     return response.keys[0]?.revision ?? 0;
-  }
-
-  /** Watches the key until it is absent, or `call.signal` aborts. */
-  async untilAbsent(call: CallOptions): Promise<void> {
-    const ranges = [watchedRange({ key: this.key })];
-    let isHeld = false;
-    try {
-      for await (const { changes, caughtUp } of this.parts.feeds.open(
-        'keys',
-        ranges,
-        call,
-        ({ keys }) => keys,
-      )) {
-        for (const { deleted } of changes) isHeld = !deleted;
-        if (caughtUp && !isHeld) return;
-      }
-    } catch (error) {
-      if (call.signal?.aborted === true) return;
-      if (!(error instanceof RailkvError) || error.reason !== 'CURSOR_EXPIRED') throw error;
-    }
   }
 
   async #fenced(revision: number, action: pb.KvOperation.$Properties, call: CallOptions): Promise<boolean> {

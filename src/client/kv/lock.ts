@@ -1,6 +1,7 @@
 /**
  * Acquires a lock. A waiter keeps a ticket in the key's queue by renewing it, and learns from a waiting read that the key has passed to it. A
- * waiter without a ticket, because the queue is full, tries again at the same interval, and whenever the key is absent.
+ * waiter without a ticket, because the queue is full, tries again after a random pause. If it watched the key, each
+ * handover would wake all such waiters.
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -21,6 +22,8 @@ import { bytesOf } from './values.js';
 const TTL_MS_DEFAULT = 30_000;
 /** The share of the TTL after which a ticket is renewed. */
 const RENEW_TICKET_AFTER = 1 / 3;
+/** The pause of a waiter without a ticket is at least this long, and its upper bound doubles from four to sixteen times that. */
+const FULL_PAUSE_MS = 1_000;
 /** How much of the holder's value LOCK_HELD quotes. */
 const HOLDER_CHARACTERS_MAX = 100;
 
@@ -58,6 +61,7 @@ export async function acquireLock(parts: LockParts, key: string, options: KvLock
 class Waiter {
   /** Ends when the caller gives up, and has no time limit. */
   readonly #waiting: Deadline;
+  #fullPauseMsMax = 4 * FULL_PAUSE_MS;
 
   /** @param call It has no signal, because a cancelled request might leave a lock without a holder. */
   constructor(
@@ -91,7 +95,7 @@ class Waiter {
         const renewMs = sentMs + store.ttlMs * RENEW_TICKET_AFTER;
         const token = found.acquired
           ? found.revision
-          : await this.#handover(found, Math.min(untilMs, renewMs));
+          : await (found.place ? this.#handover(found, Math.min(untilMs, renewMs)) : this.#pause(untilMs));
         if (token) {
           const lock = new HeldLock(context, store, token);
           if (!(await lock.keep(sentMs, call))) continue;
@@ -108,8 +112,18 @@ class Waiter {
     }
   }
 
+  /** Pauses before the next attempt to join a full queue. */
+  async #pause(untilMs: number): Promise<0> {
+    const { clock, random } = this.context.env;
+    const pauseMs = FULL_PAUSE_MS + random.next() * (this.#fullPauseMsMax - FULL_PAUSE_MS);
+    this.#fullPauseMsMax = Math.min(2 * this.#fullPauseMsMax, 16 * FULL_PAUSE_MS);
+    const leftMs = untilMs - clock.monotonicMs();
+    if (leftMs > 0) await this.#waiting.sleep(Math.ceil(Math.min(pauseMs, leftMs)));
+    return 0;
+  }
+
   /**
-   * Waits until the key has passed to this waiter, is absent, or the time is over.
+   * Waits until the key has passed to this waiter, or the time is over.
    * @param found The result of the last request.
    * @returns The fencing token, or 0 if the waiter has to ask again.
    */
@@ -122,7 +136,6 @@ class Waiter {
     const timer = clock.after(leftMs, () => round.abort());
     const stopListening = onAbort(signal, () => round.abort());
     try {
-      if (!found.place) return await store.untilAbsent({ ...call, signal: round.signal }).then(() => 0);
       for (;;) {
         const revision = await store.untilTurn(untilMs - clock.monotonicMs(), {
           ...call,

@@ -46,7 +46,13 @@ export function decodeQueue(lock: string | undefined, nowMs: number): LockQueue 
   return { holder: row.holder, waiters: waiters.filter(({ expiresMs }) => expiresMs > nowMs) };
 }
 
-export const holderOf = (lock: string): string => decodeQueue(lock, 0).holder;
+/** After a change of a lock, each of its waiters asks for the holder, so the last answer is kept. */
+let last = { lock: '', holder: '' };
+
+export function holderOf(lock: string): string {
+  if (lock !== last.lock) last = { lock, holder: decodeQueue(lock, 0).holder };
+  return last.holder;
+}
 
 export function encodeQueue({ holder, waiters }: LockQueue): string {
   if (holder === '' && waiters.length === 0) return '';
