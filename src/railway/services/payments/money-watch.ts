@@ -101,7 +101,7 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     if (chargebacks > 0)
       faults.push({
         kind: 'chargeback',
-        cause: `payers have disputed ${count(chargebacks)} with their banks, and the unused tickets ${this.chargebacks === 'end-tickets' ? 'have ended' : 'stay valid (services.chargebacks: end-tickets would end them)'}`,
+        cause: `payers have disputed ${count(chargebacks)} with their banks, and the unused tickets ${this.chargebacks === 'end-tickets' ? 'have ended, unless only a part of the amount was taken back' : 'stay valid (services.chargebacks: end-tickets would end them)'}`,
         next: 'list them: railkv payments differences; respond at the provider, and then: railkv payments close PAYMENT --note TEXT',
       });
     return [...faults, ...reconciliations.flatMap((each) => stalled(each, this.env.clock.wallMs()))];

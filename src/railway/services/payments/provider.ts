@@ -159,6 +159,8 @@ export interface ProviderPayment {
   readonly refunded?: number;
   /** True if the payer has disputed the payment with their bank (a chargeback). */
   readonly isDisputed?: boolean;
+  /** True if a dispute must not end the tickets, because the bank is not known to have taken the whole amount back. */
+  readonly keepsTickets?: boolean;
 }
 
 export interface ProviderRefund {

@@ -174,7 +174,8 @@ export class Reconciliation {
     // The first command on a run deletes its orders that ended long ago, so the update itself may have deleted this one.
     if (updated === undefined) return await this.#lost.compare(listed, pass);
     const { findings, open } = await this.#compareArchive(updated, payment, pass);
-    if (!isDry && this.parts.chargebacks === 'end-tickets' && open?.what.includes(CHARGEBACK))
+    const endsTickets = this.parts.chargebacks === 'end-tickets' && !payment.keepsTickets;
+    if (!isDry && endsTickets && open?.what.includes(CHARGEBACK))
       await endDisputedTickets(payments.store, updated, payment.id, this.parts.clock.wallMs());
     return { findings: [...updates, ...findings], ...(open && { open }) };
   }

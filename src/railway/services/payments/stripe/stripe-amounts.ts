@@ -15,8 +15,8 @@ const AMOUNT_MIN: Readonly<Record<string, number>> = {
   JPY: 50,
   HKD: 400,
 };
-/** The largest charge that every payment method accepts, in Stripe's units. */
-const STRIPE_AMOUNT_MAX = 99_999_999;
+/** The largest charge in Stripe's units. Some payment methods and currencies allow less, which Stripe checks when the payment is created. */
+const STRIPE_AMOUNT_MAX = 999_999_999_999;
 
 export function toStripe(amount: number, currency: string): number {
   if (IN_HUNDREDTHS.has(currency)) return amount * 100;
@@ -46,6 +46,6 @@ export function chargeProblem(
   if (amount < least)
     return `Stripe charges at least ${formatAmount(least, currency)}, and the price is ${price}`;
   if (toStripe(amount, currency) > STRIPE_AMOUNT_MAX)
-    return `the price ${price} exceeds Stripe's limit of 8 digits`;
+    return `the price ${price} exceeds Stripe's limit of 12 digits`;
   return [amount, ...fares].map((each) => precisionProblem(currency, each)).find(Boolean);
 }

@@ -46,16 +46,18 @@ export function paymentNamedBy(event: Stripe.Event): string | undefined {
 /**
  * @param session With `payment_intent.latest_charge` expanded, unless it is open.
  * @param refunds Oldest first.
+ * @param disputes Undefined if the charge is disputed but its disputes could not be read.
  */
 export function paymentOf(
   session: Stripe.Checkout.Session,
   order: PaidOrder,
   refunds: readonly Stripe.Refund[],
+  disputes: readonly Stripe.Dispute[] | undefined,
 ): ProviderPayment {
   const currency = (session.currency ?? '').toUpperCase();
   const amount = fromStripe(session.amount_total ?? 0, currency);
   const intent = session.payment_intent as Stripe.PaymentIntent | null;
-  const charge = intent?.latest_charge as Stripe.Charge | null | undefined;
+  const charge = chargeOf(session);
   const state = stateOf(session, intent);
   return {
     id: `${PREFIX}${session.id}`,
@@ -69,8 +71,23 @@ export function paymentOf(
     }),
     url: session.url ?? '',
     refunds: refunds.map(refundOf),
-    ...(charge?.disputed === true && { isDisputed: true }),
+    ...disputeOf(disputes, session.amount_total ?? 0),
   };
+}
+
+export const chargeOf = ({ payment_intent }: Stripe.Checkout.Session): Stripe.Charge | null | undefined =>
+  (payment_intent as Stripe.PaymentIntent | null)?.latest_charge as Stripe.Charge | null | undefined;
+
+/** An inquiry is no chargeback: its status begins with `warning_`, and no money has moved. */
+function disputeOf(
+  disputes: readonly Stripe.Dispute[] | undefined,
+  paid: number,
+): Pick<ProviderPayment, 'isDisputed' | 'keepsTickets'> {
+  if (disputes === undefined) return { isDisputed: true, keepsTickets: true };
+  const chargebacks = disputes.filter(({ status }) => !status.startsWith('warning_'));
+  if (chargebacks.length === 0) return {};
+  const withdrawn = chargebacks.reduce((sum, { status, amount }) => sum + (status === 'won' ? 0 : amount), 0);
+  return { isDisputed: true, ...(withdrawn < paid && { keepsTickets: true }) };
 }
 
 /** A session with a delayed payment method is complete but unpaid both while the bank decides and after the payment has failed. */

@@ -48,11 +48,15 @@ describe('a Checkout Session', () => {
     });
   });
 
+  it('may cost a million rupiah', () => {
+    expect(scene.service.priceProblem('IDR', 100_000_000)).toBeUndefined();
+  });
+
   it.each([
     ['EUR', 49, 'at least EUR 0.50'],
     ['KWD', 1_255, 'multiples of KWD 0.010'],
     ['MGA', 150, 'multiples of MGA 1.00'],
-    ['ISK', 1_000_000, '8 digits'],
+    ['ISK', 10_000_000_000, '12 digits'],
   ])('is refused for %s %d without a call', (currency, amount, problem) => {
     expect(scene.service.priceProblem(currency, amount)).toContain(problem);
     expect(rig.fake.calls).toBe(0);
@@ -176,6 +180,27 @@ describe("Stripe's events", () => {
     expect(await scene.reconcile()).toMatchObject([
       { payment: disputed.id, what: expect.stringContaining('chargeback'), mended: false },
     ]);
+  });
+
+  it('reveal no chargeback in an inquiry, until the bank withdraws the money', async () => {
+    const { id } = await sold();
+    rig.fake.dispute(id, 'warning_needs_response');
+    expect(await scene.reconcile()).toEqual([]);
+    rig.fake.dispute(id);
+    expect(await takeLastWebhook()).toBe('ok\n');
+    expect(await scene.reconcile()).toMatchObject([{ what: expect.stringContaining('chargeback') }]);
+    expect(await rig.provider.get(id)).not.toHaveProperty('keepsTickets');
+  });
+
+  it.each([
+    ['a part of the amount', 'needs_response', 1, []],
+    ['a dispute that the railway has won', 'won', undefined, []],
+    ['a dispute that the key may not read', 'needs_response', undefined, [undefined, undefined, 403]],
+  ] as const)('keep the tickets after %s', async (_, status, amount, faults) => {
+    const { id } = await sold();
+    rig.fake.dispute(id, status, amount);
+    rig.fake.faults.push(...faults);
+    expect(await rig.provider.get(id)).toMatchObject({ isDisputed: true, keepsTickets: true });
   });
 
   it('name the payment of a dispute, unless it belongs to another shop', async () => {

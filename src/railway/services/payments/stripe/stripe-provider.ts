@@ -17,6 +17,7 @@ import { CALL_TIMEOUT_MS, fetchEach, probeOf, RateLimiter, withRetries } from '.
 import { RefusedCalls } from '../refused-calls.js';
 import { chargeProblem, precisionProblem, toStripe } from './stripe-amounts.js';
 import {
+  chargeOf,
   INTENT_PREFIX,
   metadataOf,
   orderIn,
@@ -49,6 +50,7 @@ const EVENT_TYPES = [
   'refund.updated',
   'refund.failed',
   'charge.dispute.created',
+  'charge.dispute.funds_withdrawn',
 ];
 const PAGE_SIZE = 100;
 const WEBHOOK_TOLERANCE_S = 300;
@@ -102,7 +104,7 @@ export class StripeProvider implements PaymentProvider {
     this.callsPerSecond = options.callsPerSecond;
     this.#limiter = new RateLimiter('Stripe', options.callsPerSecond, clock);
     this.#refused = new RefusedCalls(clock);
-    const { checkout, paymentIntents, charges, refunds, events } = this.#stripe;
+    const { checkout, paymentIntents, charges, refunds, events, disputes } = this.#stripe;
     const read = (name: string, resource: { list(query: { limit: number }): Promise<unknown> }) => () =>
       this.#call(`read ${name}`, () => resource.list({ limit: 1 }));
     this.probe = probeOf(read('Checkout Sessions', checkout.sessions), [
@@ -110,6 +112,7 @@ export class StripeProvider implements PaymentProvider {
       read('charges', charges),
       read('refunds', refunds),
       read('events', events),
+      read('disputes', disputes),
     ]);
   }
 
@@ -161,7 +164,7 @@ export class StripeProvider implements PaymentProvider {
     });
     // A replayed response shows the session as it was when it was created.
     if (isReplay(session.lastResponse.headers)) return await this.#existing(`${PREFIX}${session.id}`);
-    return paymentOf(session, order, []);
+    return paymentOf(session, order, [], []);
   }
 
   /** Classifies an error, so that the caller does not repeat a request that Stripe would reject again. */
@@ -181,7 +184,8 @@ export class StripeProvider implements PaymentProvider {
     const session = await this.#session(payment);
     const order = orderIn(session?.metadata);
     if (session === undefined || order === undefined) return undefined;
-    return paymentOf(session, order, session.payment_status === 'paid' ? await this.#refundsOf(session) : []);
+    const refunds = session.payment_status === 'paid' ? await this.#refundsOf(session) : [];
+    return paymentOf(session, order, refunds, await this.#disputesOf(session));
   }
 
   async close(payment: string): Promise<ProviderPayment> {
@@ -333,6 +337,18 @@ export class StripeProvider implements PaymentProvider {
       );
     } catch (error) {
       if (error instanceof StripeRejection && error.code === 'resource_missing') return undefined;
+      throw error;
+    }
+  }
+
+  /** @returns undefined if the key may not read disputes. `status` reports that, and the other payments are still reconciled. */
+  async #disputesOf(session: Stripe.Checkout.Session): Promise<Stripe.Dispute[] | undefined> {
+    if (chargeOf(session)?.disputed !== true) return [];
+    const query = { payment_intent: intentOf(session), limit: PAGE_SIZE };
+    try {
+      return (await this.#call('read disputes', () => this.#stripe.disputes.list(query))).data;
+    } catch (error) {
+      if (isDenial(error)) return undefined;
       throw error;
     }
   }

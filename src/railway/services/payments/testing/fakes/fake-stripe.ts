@@ -19,7 +19,7 @@ interface Session extends FakeAccount {
   readonly intentMetadata: Record<string, string>;
   /** The metadata of each refund, by its id. */
   readonly refundMetadata: Record<string, Record<string, string>>;
-  disputed?: true;
+  dispute?: { readonly status: string; readonly amount: number };
 }
 
 interface StripeEvent {
@@ -69,10 +69,12 @@ export class FakeStripe extends FakeProvider<Session> {
     this.#responses = new Table(options.directory, 'responses');
   }
 
-  dispute(payment: string): void {
+  /** @param status One that begins with `warning_` is an inquiry, which withdraws no money. */
+  dispute(payment: string, status = 'needs_response', amount?: number): void {
     const session = this.accounts.rows.get(payment) as Session;
-    session.disputed = true;
-    this.#emit('charge.dispute.created', { object: 'dispute', payment_intent: intentIdOf(session) });
+    const type = session.dispute === undefined ? 'created' : 'funds_withdrawn';
+    session.dispute = { status, amount: amount ?? session.amount };
+    this.#emit(`charge.dispute.${type}`, { object: 'dispute', payment_intent: intentIdOf(session) });
   }
 
   protected error(status: number, code: string, message: string): HttpResponse {
@@ -147,6 +149,11 @@ export class FakeStripe extends FakeProvider<Session> {
       );
     if (pathname === '/v1/payment_intents' || pathname === '/v1/charges') return this.#list([], query);
     if (pathname === '/v1/refunds') return this.#list(refundsOf(ofIntent), query);
+    if (pathname === '/v1/disputes')
+      return this.#list(
+        ofIntent.flatMap(({ id, dispute }) => (dispute ? { id: `du_${id}`, ...dispute } : [])),
+        query,
+      );
     if (pathname === '/v1/events') {
       const types = [...query].flatMap(([name, type]) => (name.startsWith('types[') ? [type] : []));
       const since = Math.max(
@@ -231,7 +238,8 @@ export class FakeStripe extends FakeProvider<Session> {
       (each) => intentIdOf(each) === form.get('payment_intent'),
     );
     if (session?.paid === undefined) return this.error(400, 'resource_missing', 'No such charge');
-    if (session.disputed) return this.error(400, 'charge_disputed', 'The charge has been charged back');
+    if (session.dispute?.status.startsWith('warning_') === false)
+      return this.error(400, 'charge_disputed', 'The charge has been charged back');
     const amount = Number(form.get('amount'));
     const left = session.refunds.reduce(
       (sum, each) => sum - (each.state === 'failed' ? 0 : each.amount),
@@ -261,7 +269,7 @@ export class FakeStripe extends FakeProvider<Session> {
     const intent = {
       id: intentIdOf(session),
       status: paid ? 'succeeded' : state === 'pending' ? 'processing' : 'requires_payment_method',
-      latest_charge: paid ? { created: seconds(paid.atMs), disputed: session.disputed === true } : null,
+      latest_charge: paid ? { created: seconds(paid.atMs), disputed: session.dispute !== undefined } : null,
     };
     return {
       id: sessionIdOf(session),
