@@ -34,6 +34,7 @@ describe('railkv buyer erase', () => {
     expect(stdout).toMatch(/continuous backup +everything, for backup.keep plus two days/);
     const json = JSON.parse((await erase(SETTLED, '--yes', '-o', 'json')).stdout);
     expect(json.remains[0]).toMatchObject({ place: 'Raft logs', until: '2026-11-23T12:00:00.000Z' });
+    expect(JSON.stringify(json.remains)).toMatch(/stays in the server's files.*nats stream purge/);
     expect(stdout).not.toContain('tombstone');
   });
 

@@ -118,7 +118,7 @@ function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
     { place: 'waiting rooms', text: "a hash of the buyer's name, and order references, until the room ends" },
     {
       place: 'event queue',
-      text: `if NATS is used, events with the buyer's name and passenger ids, for ${EVENT_KEPT_MS / DAY_MS} days after each was published`,
+      text: `if NATS is used, events with the buyer's name and passenger ids, for ${EVENT_KEPT_MS / DAY_MS} days after each was published; an expired event stays in the server's files until all events of its block of 8 MB have expired, or until you run: nats stream purge railkv-CLUSTER`,
     },
     {
       place: 'snapshots',

@@ -218,3 +218,13 @@ it('repeats the test of a target after a write whose outcome is unknown', async 
   await testTarget(target, 'test');
   expect([failures.length, target.objects.size]).toEqual([0, 0]);
 });
+
+it('the test of a target fails if the target cannot list from a given name', async () => {
+  const target = new MemoryTarget();
+  const list = target.list.bind(target);
+  target.list = (folder, after) => {
+    if (after) throw unusable(target, 'StartAfter is not supported', true);
+    return list(folder);
+  };
+  await expect(testTarget(target, 'test')).rejects.toThrow('StartAfter');
+});

@@ -73,7 +73,8 @@ async function tryOperations(target: Target, name: string): Promise<void> {
   const overwrites = await target.create(name, Buffer.from('second'));
   const kept = await target.get(name);
   let isListed = false;
-  for await (const each of target.list('')) isListed ||= each.name === name;
+  // Not every S3 server can list from a given name, which a backup needs later.
+  for await (const each of target.list('', name.slice(0, -1))) isListed ||= each.name === name;
   await target.delete([name]);
   if (overwrites || kept?.toString() !== 'first')
     throw unusable(

@@ -1,6 +1,6 @@
 /** The queue in a real NATS server. Where none is installed, these tests are reported as not run. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
@@ -13,6 +13,7 @@ import type { OutboxTask } from '../../../client/ledger/ledger-api.js';
 import { testEnv } from '../../../edge/grpc/testing.js';
 import { QueuedOrders } from '../notifications/queued-orders.js';
 import { FakeLedger, orderOf } from '../notifications/testing/fake-ledger.js';
+import { openNatsLink, subjectOf } from './nats-link.js';
 import { NatsQueue } from './nats-queue.js';
 import { QueueRefused } from './nats-refusals.js';
 
@@ -50,6 +51,11 @@ class Broker {
     return this.start('--config', file);
   }
 
+  /** Returns true if a block file of the server contains the text. */
+  stores(text: string): boolean {
+    return globSync(join(this.#directory, '**/*.blk')).some((file) => readFileSync(file).includes(text));
+  }
+
   /** kill -9, and its data are gone. */
   async lose(): Promise<void> {
     const ended = new Promise((resolve) => this.#process?.once('exit', resolve));
@@ -71,6 +77,25 @@ const queueAt = ({ port }: Broker): NatsQueue =>
   new NatsQueue({ address: `nats://127.0.0.1:${port}`, clusterId: CLUSTER }, testEnv);
 
 describe('a queue in NATS JetStream', () => {
+  it("keeps an expired event in the server's files until the stream is purged, as `buyer erase` says", async (context) => {
+    context.skip(lacksNats);
+    await broker.startWithStore();
+    const address = { address: `nats://127.0.0.1:${broker.port}`, clusterId: CLUSTER };
+    const { connection, stream } = await openNatsLink(address);
+    const { streams } = await jetstreamManager(connection);
+    await streams.update(STREAM, { max_age: 1e9, duplicate_window: 1e8 });
+    const publish = (buyer: string) => stream.publish(`${subjectOf(CLUSTER)}.line.sold`, buyer);
+    await publish('erased-buyer');
+    await until(
+      async () => (await publish('other')) && (await streams.info(STREAM)).state.first_seq > 1,
+      () => 'the event has not expired',
+    );
+    expect(broker.stores('erased-buyer')).toBe(true);
+    await streams.purge(STREAM);
+    expect(broker.stores('erased-buyer')).toBe(false);
+    await connection.close();
+  });
+
   it('delivers every message even if the server is killed and its data is deleted', async (context) => {
     context.skip(lacksNats);
     await broker.startWithStore();
