@@ -215,94 +215,21 @@ export const FIRST_LEVEL = 1;
 /** The level of the previous release. This program reads what every level stored, but writes only from this one on. */
 export const FLOOR_LEVEL = 31;
 
-/** The newest entry formats that each level allows, starting with level 1. */
-const LEVELS: readonly { readonly entry: number; readonly placement: number }[] = [
-  { entry: 1, placement: 1 },
-  { entry: 2, placement: 2 },
-  { entry: 3, placement: 2 },
-  { entry: 4, placement: 2 },
-  { entry: 4, placement: 3 },
-  { entry: 5, placement: 3 },
-  { entry: 5, placement: 4 },
-  { entry: 6, placement: 4 },
-  { entry: 6, placement: 4 },
-  { entry: 7, placement: 4 },
-  { entry: 8, placement: 4 },
-  { entry: 9, placement: 4 },
-  { entry: 9, placement: 5 },
-  { entry: 10, placement: 5 },
-  { entry: 11, placement: 6 },
-  { entry: 12, placement: 6 },
-  { entry: 12, placement: 7 },
-  { entry: 13, placement: 7 },
-  { entry: 14, placement: 8 },
-  { entry: 15, placement: 8 },
-  { entry: 15, placement: 9 },
-  { entry: 15, placement: 10 },
-  { entry: 16, placement: 10 },
-  { entry: 17, placement: 11 },
-  { entry: 17, placement: 12 },
-  { entry: 18, placement: 13 },
-  { entry: 18, placement: 13 },
-  { entry: 19, placement: 13 },
-  { entry: 20, placement: 14 },
-  { entry: 21, placement: 15 },
+/** The newest entry formats that each level allows, starting with the floor. */
+const LEVELS: readonly EntryFormats[] = [
   { entry: 22, placement: 16 },
   { entry: 23, placement: 17 },
 ];
 
-/** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
+/** The cluster level that introduced a feature. Those below the floor only decide how the stored entries of group 0 are applied. */
 export const LEVEL_OF = {
-  splits: 2,
-  operators: 2,
-  keptOutcomes: 3,
-  stopRules: 4,
-  moves: 5,
-  timeSetBack: 6,
-  furtherNames: 7,
-  longRuns: 8,
   lateLearners: 9,
-  sharedRows: 10,
-  purchaseColumns: 11,
-  ledger: 12,
-  sales: 13,
-  keyRanges: 14,
-  refundTerms: 15,
-  lifeCycle: 16,
-  fareRecord: 15,
-  rooms: 17,
-  corrections: 18,
-  revisions: 19,
-  cities: 19,
-  links: 20,
-  leaderZones: 21,
   intents: 22,
-  lockQueues: 23,
-  swapExpiry: 23,
-  sharedGroups: 24,
-  backup: 25,
-  salesStop: 25,
-  facts: 26,
   orderedRequests: 27,
-  disruptions: 28,
-  trainNames: 29,
-  roomTimes: 29,
-  ttlRestarts: 29,
-  holdCorrections: 29,
-  markedDirectories: 30,
   lastAckQuorumWins: 30,
   undoneRequestsStay: 30,
-  parties: 30,
-  roomRuns: 30,
-  translations: 30,
-  redrawing: 31,
-  aisles: 31,
-  sellers: 31,
-  keySweeps: 31,
-  servedUntil: 31,
   safeDefaults: 32,
   ownPayments: 32,
-  waitlistPause: 32,
   passengerSecret: 32,
   replacedRooms: 32,
   runSources: 32,
@@ -319,7 +246,7 @@ export interface Versions {
 export const VERSIONS: Versions = {
   protocolMin: PREVIOUS_PROTOCOL,
   protocolMax: PROTOCOL,
-  level: LEVELS.length,
+  level: FLOOR_LEVEL + LEVELS.length - 1,
 };
 
 export interface EntryFormats {
@@ -332,8 +259,8 @@ export interface EntryFormats {
  * knows.
  */
 export function formatsOf(level: number): EntryFormats {
-  const formats = LEVELS[Math.min(level, LEVELS.length) - 1];
-  if (formats === undefined) throw new RangeError(`there is no level ${level}`);
+  const formats = LEVELS[Math.min(level, VERSIONS.level) - FLOOR_LEVEL];
+  if (formats === undefined) throw new RangeError(`level ${level} is below the floor`);
   return formats;
 }
 

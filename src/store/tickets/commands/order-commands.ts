@@ -53,7 +53,7 @@ export function refuseSecondary(order: Order): Result | undefined {
   );
 }
 
-/** Refuses a command of a program below `LEVEL_OF.links` if its order is linked or may wait. A newer program may repeat the command. */
+/** Refuses a command of a program older than `LINKS_ENTRY_FORMAT` if its order is linked or may wait. A newer program may repeat the command. */
 export function refuseOldSender(
   run: Run,
   caller: string,

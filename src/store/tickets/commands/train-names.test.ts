@@ -1,7 +1,7 @@
 /** Tests how the display name of a train is stored. */
 import { expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
-import { formatsOf, LEVEL_OF } from '../../../proto/versions.js';
+import { TTL_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { ROW_RUN, runBucket } from '../buckets.js';
 import { searchQuestion } from '../reads/line-reads.js';
 import { amend, publish, purchase, RUN, STOPS, T0 } from '../testing/commands.js';
@@ -41,14 +41,13 @@ it('refuses a name that is too long', () => {
 });
 
 it('accepts names below their level, and stores the run without them', () => {
-  const level = LEVEL_OF.trainNames - 1;
   const [named, plain] = [NAMED, STOPS].map((stops) => {
     const replica = new Replica();
     for (const command of [
       publish({ stops }, { requestId: 'p' }),
       amend({ stops: stops.toSpliced(1, 1) }, { requestId: 'a' }),
     ]) {
-      replica.apply(encodeEntry(T0, [{ command }], { format: formatsOf(level).entry }));
+      replica.apply(encodeEntry(T0, [{ command }], { format: TTL_ENTRY_FORMAT - 1 }));
     }
     expect(offeredAfterRestart(replica, 'VNP')).toEqual(['']);
     expect(offeredAfterRestart(replica, 'JNK')).toEqual([]);
