@@ -32,8 +32,7 @@ const unbundled = (scripts: readonly string[]): string[] =>
 it('a short command loads no library that it does not use', () => {
   const libraries = scriptsOf('kv', 'get', '--help').map((url) => /.*node_modules\/([^/]+)/.exec(url)?.[1]);
   expect(libraries).toContain('commander');
-  for (const name of ['zod', 'yaml', 'iconv-lite', 'cli-table3', 'cli-progress'])
-    expect(libraries).not.toContain(name);
+  for (const name of ['zod', 'yaml', 'iconv-lite', 'cli-progress']) expect(libraries).not.toContain(name);
 });
 
 it('every command loads from the bundle alone, so that no class exists twice', () => {

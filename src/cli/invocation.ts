@@ -8,7 +8,6 @@ import { findCa, findSecurity } from '../ops/launch/security.js';
 import { findSeeds } from '../ops/launch/seeds.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { checkTimezone } from '../text/dates.js';
-import { escapeForTerminal } from '../text/escape.js';
 import { dateIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 import { addressMapOf } from './address-map.js';
@@ -81,10 +80,9 @@ export async function invoke(
   const { terminal } = host;
   const json = options.output === 'json';
   let connected: Promise<RailkvClient> | undefined;
-  const aside = (text: string): void => terminal.err(terminal.errIsTty ? escapeForTerminal(text) : text);
   const suggested = (text: string): string => pasteable(text, command);
   const note = (text: string): void => {
-    if (!json) aside(suggested(text));
+    if (!json) terminal.err(suggested(text));
   };
   const asideColours = coloursFor(terminal.errIsTty, terminal.env);
   const reportError = async (error: unknown): Promise<void> => {
@@ -98,7 +96,7 @@ export async function invoke(
     };
     ending(errorReport.exitCode);
     if (json && !(error instanceof OutputLost)) terminal.out(renderErrorJson(errorReport));
-    else aside(renderError(errorReport, asideColours));
+    else terminal.err(renderError(errorReport, asideColours));
   };
   try {
     if (host.garbled !== undefined)
@@ -147,8 +145,7 @@ export async function invoke(
     });
     ending(result.exitCode ?? EXIT.ok);
     const { human, replayed } = result;
-    if (!json)
-      terminal.out(terminal.outIsTty && typeof human === 'string' ? escapeForTerminal(human) : human);
+    if (!json) terminal.out(human);
     else if (result.json !== undefined)
       terminal.out(renderJson(replayed ? { ...(result.json as object), replayed } : result.json));
     if (replayed) note('replayed: an earlier request has already done this, so nothing was changed now\n');
@@ -191,7 +188,7 @@ async function connect(
     ...(Object.keys(addressMap).length > 0 && { addressMap }),
     ...security,
     ...(security.files && {
-      onReloadError: ({ message }) => host.terminal.err(`warning: ${escapeForTerminal(message)}\n`),
+      onReloadError: ({ message }) => host.terminal.err(`warning: ${message}\n`),
     }),
     ...(timeout === undefined ? {} : { readTimeoutMs: timeout, commandTimeoutMs: timeout }),
   });

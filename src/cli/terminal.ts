@@ -7,7 +7,7 @@ import { PRIVATE_FILE } from '../env/private-files.js';
 
 export interface Terminal {
   /**
-   * Writes to standard output unchanged.
+   * Writes to standard output. In a command, strings are escaped and bytes are not (output/escaping.ts).
    * @throws OutputLost if writing to a file fails. A pipe reports its errors asynchronously instead.
    */
   out(text: string | Uint8Array): void;
@@ -15,8 +15,8 @@ export interface Terminal {
   flush?(): Promise<void>;
   /** Closes standard output to other users, if it is a file. */
   makeOutputPrivate?(): void;
-  /** Writes to standard error, as is. */
-  err(text: string): void;
+  /** Writes to standard error, like `out`. */
+  err(text: string | Uint8Array): void;
   readonly outIsTty: boolean;
   readonly errIsTty: boolean;
   /** The terminal's width in columns, or undefined if the output is not a terminal. */

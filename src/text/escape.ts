@@ -13,9 +13,14 @@ const escaped = (character: string): string => {
 /** Escapes all control characters, including line breaks. */
 export const escapeControls = (text: string): string => text.replace(CONTROL, escaped);
 
+/** Matches a control character, unless it is a tab or part of a line break. CSV ends its lines with CR LF. */
+const CONTROL_IN_LINE = new RegExp(`(?![\\n\\t]|\\r\\n)${CONTROL.source}`, 'gu');
+
 /** Escapes control characters except line breaks and tabs. */
-export const escapeControlsInLines = (text: string): string =>
-  text.replace(CONTROL, (character) => (/[\n\t]/.test(character) ? character : escaped(character)));
+export const escapeControlsInLines = (text: string): string => text.replace(CONTROL_IN_LINE, escaped);
+
+/** Escapes like `escapeForTerminal`, but also line breaks and tabs, so that the text stays in its cell of a table. */
+export const escapeForCell = (text: string): string => escapeForTerminal(text).replace(/[\n\r\t]/g, escaped);
 
 /** Escapes a command's whole output, but keeps the colour codes that railkv itself uses. */
 export const escapeForTerminal = (text: string): string =>

@@ -54,7 +54,7 @@ function bar(label: string, total: number, columns: number): ProgressMeter {
   };
   for (const signal of ENDING) process.once(signal, end);
   drawn.start(total, 0, { note: '' });
-  return { update: (done, note = '') => drawn.update(done, { note: cut(note) }), stop };
+  return { update: (done, note = '') => drawn.update(done, { note: cut(escapeControls(note)) }), stop };
 }
 
 function lines(terminal: Terminal, label: string, total: number): ProgressMeter {

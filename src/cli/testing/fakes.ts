@@ -35,8 +35,8 @@ export class FakeTerminal implements Terminal {
   out(text: string | Uint8Array): void {
     this.stdout += typeof text === 'string' ? text : Buffer.from(text).toString();
   }
-  err(text: string): void {
-    this.stderr += text;
+  err(text: string | Uint8Array): void {
+    this.stderr += typeof text === 'string' ? text : Buffer.from(text).toString();
   }
   now(): number {
     return this.time;

@@ -20,7 +20,7 @@ export async function railkvInProcess(
   const terminal: Terminal = {
     ...processTerminal(),
     out: (text) => void out.push(Buffer.from(text)),
-    err: (text) => void err.push(text),
+    err: (text) => void err.push(String(text)),
     outIsTty: false,
     errIsTty: false,
     inIsTty: false,

@@ -67,9 +67,9 @@ export async function withBackup(
     if (terminal.now() - shownMs < WAITING_EVERY_MS) return;
     shownMs = terminal.now();
     // On a terminal, the line replaces a progress bar, which is drawn again below it.
-    const start = terminal.errIsTty ? '\r\x1b[K' : '';
+    if (terminal.errIsTty) terminal.err(Buffer.from('\r\x1b[K'));
     terminal.err(
-      `${start}waiting: ${escapeControls(describe(error))}; retrying for up to ${Math.ceil(leftMs / 1_000)} s\n`,
+      `waiting: ${escapeControls(describe(error))}; retrying for up to ${Math.ceil(leftMs / 1_000)} s\n`,
     );
   });
   return await use(backup).finally(() => backup.patient.close());

@@ -43,7 +43,7 @@ export function addGet(kv: Command, cli: Cli): void {
       const text = invocation.terminal.outIsTty
         ? escapeControlsInLines(textOf(found.value))
         : textOf(found.value);
-      const human = values.raw === true ? found.value : `${text}\n`;
+      const human = values.raw === true ? found.value : Buffer.from(`${text}\n`);
       return { human, json: { key, ...entryJson(found), asOf: { ...found.asOf } } };
     }),
   );
@@ -95,17 +95,18 @@ function scanResult(
   next: string | undefined,
   onlyKeys: boolean,
   command: CliCommand,
-  { terminal, colours }: Invocation,
+  { terminal, colours, json }: Invocation,
 ): Result {
-  const human = onlyKeys
-    ? pairs.map(({ key }) => `${terminal.outIsTty ? escapeControls(key) : key}\n`).join('')
-    : renderTable(
-        ['KEY', 'VALUE'],
-        pairs.map(({ key, value }) => [escapeControls(key), cellOf(value)]),
-        colours,
-      );
+  const keys = () =>
+    Buffer.from(pairs.map(({ key }) => `${terminal.outIsTty ? escapeControls(key) : key}\n`).join(''));
+  const table = () =>
+    renderTable(
+      ['KEY', 'VALUE'],
+      pairs.map(({ key, value }) => [escapeControls(key), cellOf(value)]),
+      colours,
+    );
   return {
-    human,
+    human: json ? '' : onlyKeys ? keys() : table(),
     ...(next !== undefined && { aside: `more: ${sameCommand(command, { from: next })}\n` }),
     json: {
       pairs: pairs.map((pair) => ({ key: pair.key, ...(!onlyKeys && entryJson(pair)) })),

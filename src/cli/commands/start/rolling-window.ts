@@ -13,7 +13,6 @@ import { TimetableFollower } from '../../../railway/timetable/follow/follower.js
 import type { SourceOptions } from '../../../railway/timetable/publish/source.js';
 import { MODES } from '../../../railway/timetable/transport-mode.js';
 import { addDays } from '../../../rules/dates.js';
-import { escapeForTerminal } from '../../../text/escape.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 import { errorReportOf } from '../../output/errors.js';
@@ -97,7 +96,7 @@ export class RollingWindow {
     let client: RailkvClient | undefined;
     let shown = '';
     const warn = (text: string): void => {
-      if (text !== shown) terminal.err(escapeForTerminal(text));
+      if (text !== shown) terminal.err(text);
       shown = text;
     };
     const onFailure = (error: unknown): void =>

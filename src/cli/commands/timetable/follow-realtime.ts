@@ -9,7 +9,6 @@ import type { RealtimeRound } from '../../../railway/timetable/realtime/realtime
 import { type PollerOptions, RealtimePoller } from '../../../railway/timetable/realtime/realtime-poller.js';
 import { nameOf } from '../../../railway/timetable/realtime/run-states.js';
 import { decodeFeed, type FeedSnapshot } from '../../../railway/timetable/realtime/trip-updates.js';
-import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import type { Invocation } from '../../invocation.js';
 import { errorReportOf } from '../../output/errors.js';
@@ -57,7 +56,7 @@ function printer({ terminal, json }: Invocation): (text: string, fields: object)
   return (text, fields) => {
     const at = new Date(terminal.now()).toISOString();
     if (json) terminal.out(`${JSON.stringify({ at, ...fields })}\n`);
-    else if (text !== shown) terminal.out(escapeForTerminal(`${at} realtime: ${text}\n`));
+    else if (text !== shown) terminal.out(`${at} realtime: ${text}\n`);
     shown = text;
   };
 }

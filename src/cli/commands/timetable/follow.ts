@@ -10,7 +10,6 @@ import {
 } from '../../../railway/timetable/follow/follower.js';
 import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
 import { loadBindings } from '../../../railway/timetable/realtime/trip-updates.js';
-import { escapeForTerminal } from '../../../text/escape.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
@@ -156,9 +155,7 @@ function reporter(invocation: Invocation, everyMs: number): Pick<RunOptions, 'on
       if (json) return printJson(roundJson(round));
       const findings = renderFindings(round);
       terminal.out(
-        escapeForTerminal(
-          `${now()} ${describeRound(round)}\n${renderApplied(round)}${findings === shown ? '' : findings}`,
-        ),
+        `${now()} ${describeRound(round)}\n${renderApplied(round)}${findings === shown ? '' : findings}`,
       );
       shown = findings;
     },
@@ -167,9 +164,7 @@ function reporter(invocation: Invocation, everyMs: number): Pick<RunOptions, 'on
       const report = errorReportOf(error, false);
       if (json) return printJson({ error: { reason: report.reason, message: report.message }, retryInMs });
       terminal.err(
-        escapeForTerminal(
-          `${now()} the import failed, and is repeated in ${formatDuration(retryInMs)}\n${renderError(report, asideColours)}`,
-        ),
+        `${now()} the import failed, and is repeated in ${formatDuration(retryInMs)}\n${renderError(report, asideColours)}`,
       );
     },
   };

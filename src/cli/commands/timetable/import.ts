@@ -21,7 +21,6 @@ import { saleSchedule } from '../../../railway/timetable/publish/sale-rules.js';
 import { readSource } from '../../../railway/timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import type { FindPublishedIds, TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
-import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -161,7 +160,7 @@ async function importFeed(path: string, values: ImportFlags, invocation: Invocat
   const past = isPast(plan, invocation);
   if (consent === undefined || tally.left > 0) return result(feed, tally, past);
   // The counts are printed first, because the new runs stay published if the user declines the changes.
-  if (!json) terminal.out(escapeForTerminal(renderCounts(tally)));
+  if (!json) terminal.out(renderCounts(tally));
   return amendResult(feed, tally, past, await amendRuns(tally, consent, invocation));
 }
 

@@ -22,7 +22,7 @@ or with --count, each sample is printed below the previous one. -o json prints o
 const EVERY_MIN_MS = 100;
 const HISTORY_KEPT = 120;
 /** Moves the cursor home and clears what is below it, which flickers less than clearing the screen. */
-const REDRAW = '\x1b[H\x1b[J';
+const REDRAW = Buffer.from('\x1b[H\x1b[J');
 
 export function addTop(parent: Command, cli: Cli) {
   const own = parent
@@ -62,10 +62,11 @@ async function watch(invocation: Invocation, values: OptionsOf<typeof addTop>) {
     history.push(rates);
     if (history.length > HISTORY_KEPT) history.shift();
     const when = isoIn(invocation.timezone, terminal.now());
+    if (live && !json) terminal.out(REDRAW);
     if (json) terminal.out(`${JSON.stringify(toJson(rates, clusterId, when))}\n`);
     else
       terminal.out(
-        `${live ? REDRAW : ''}${renderTop({ ...rates, groups }, history, clusterId, when, colours, terminal.columns)}\n`,
+        `${renderTop({ ...rates, groups }, history, clusterId, when, colours, terminal.columns)}\n`,
       );
   }
   return { human: '', json: undefined, exitCode: before.silent.length === 0 ? EXIT.ok : EXIT.attention };
