@@ -76,7 +76,7 @@ describe.each([...YAML_COMMANDS, ...OTHER_COMMANDS].map((args) => [args.join(' '
         const path = written(content);
         const { code, stderr } = await runWith([...args, path]);
         const place = YAML_COMMANDS.includes(args) && what in WRONG_YAML ? /input:\d+:\d+/ : /input/;
-        if (code !== EXIT.usage || !place.test(stderr))
+        if (code !== EXIT.usage || !place.test(stderr) || stderr.includes('it Invalid'))
           wrong.push(`${what}: ${code} ${stderr.slice(0, 300)}`);
       }
       expect(wrong).toEqual([]);

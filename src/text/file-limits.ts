@@ -26,6 +26,7 @@ export const FILE_LIMITS = {
   feedLines: { of: 'a table of a feed or of opening times', max: 100_000_000, unit: 'lines' },
   repeatedTrains: { of: 'frequencies.txt', max: 200_000, unit: 'departures' },
   realtimeBytes: { of: 'an unpacked realtime feed', max: 32 * MIB, unit: 'bytes' },
+  realtimeEntityBytes: { of: 'an entity of a realtime feed', max: MIB, unit: 'bytes' },
   credentialBytes: {
     of: 'a file of certificates, keys, tokens or withdrawals',
     max: 32 * MIB,

@@ -58,7 +58,8 @@ export class ConfigDocument {
         .slice(0, DIAGNOSTICS_MAX)
         .map((finding) => {
           const missing = finding.path.length > 0 && !this.has(finding.path);
-          return missing ? { ...finding, message: `is missing: it ${finding.message}` } : finding;
+          const next = finding.message.startsWith('Invalid') ? 'add this key' : `it ${finding.message}`;
+          return missing ? { ...finding, message: `is missing: ${next}` } : finding;
         }),
     );
   }

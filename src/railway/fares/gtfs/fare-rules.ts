@@ -126,7 +126,8 @@ export class RuleIndex<Rule> {
     const found: Rule[] = [];
     for (const scope of scopes)
       for (const from of froms)
-        for (const to of tos) found.push(...(this.#rules.get(scope)?.get(from)?.get(to) ?? []));
+        for (const to of tos)
+          for (const rule of this.#rules.get(scope)?.get(from)?.get(to) ?? []) found.push(rule);
     return found;
   }
 }

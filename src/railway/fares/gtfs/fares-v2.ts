@@ -130,7 +130,7 @@ async function readLegRules(
   if (header.hasPriorities)
     return ([networks, froms, tos], holds) => {
       const rules = index.find([...networks, ''], [...froms, ''], [...tos, '']).filter(holds);
-      const highest = Math.max(...rules.map(({ priority }) => priority));
+      const highest = rules.reduce((max, { priority }) => Math.max(max, priority), Number.NEGATIVE_INFINITY);
       return rules.filter(({ priority }) => priority === highest);
     };
   return (journey, holds) => {

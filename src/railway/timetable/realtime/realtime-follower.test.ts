@@ -491,6 +491,14 @@ describe('a cancelled trip in the middle of a through train', () => {
 
 it.each([
   ['no bytes', new Uint8Array(), 'not a GTFS-Realtime'],
+  [
+    'a huge entity',
+    FeedMessage.encode({
+      header: { gtfsRealtimeVersion: '2.0' },
+      entity: [{ id: 'x'.repeat(1 << 20) }],
+    }).finish(),
+    'an entity of a realtime feed may have at most 1 MiB',
+  ],
   ['a web page', Buffer.from('<html>Sign in</html>'), 'not a GTFS-Realtime'],
   ['no timestamp', FeedMessage.encode({ header: { gtfsRealtimeVersion: '2.0' } }).finish(), 'no timestamp'],
   [

@@ -5,6 +5,9 @@
 import { createRequire } from 'node:module';
 import type { transit_realtime as rt } from 'gtfs-realtime-bindings';
 import { describe } from '../../../env/describe.js';
+import { Fields } from '../../../proto/fields.js';
+import { FILE_LIMITS, statedLimit } from '../../../text/file-limits.js';
+import { heapFault } from '../../../text/heap-guard.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { TimetableError } from '../finding.js';
 
@@ -71,25 +74,43 @@ export function loadBindings(): typeof rt {
   }
 }
 
-/** @throws TimetableError unless the bytes are a complete feed with a timestamp */
+/** The field numbers of FeedMessage. */
+const FIELD = { header: 1, entity: 2 } as const;
+
+/**
+ * Decodes one entity at a time, because a decoded entity can take a hundred times its bytes.
+ * @throws TimetableError unless the bytes are a complete feed with a timestamp
+ */
 export function decodeFeed(bytes: Uint8Array): FeedSnapshot {
-  const { FeedMessage, FeedHeader } = loadBindings();
-  let message: rt.FeedMessage;
-  try {
-    message = FeedMessage.decode(bytes);
-  } catch (error) {
-    throw new TimetableError(`the realtime feed is not a GTFS-Realtime protobuf message: ${describe(error)}`);
+  const { FeedEntity, FeedHeader } = loadBindings();
+  let header: rt.FeedHeader | undefined;
+  const trips: TripUpdate[] = [];
+  const fields = new Fields(bytes);
+  while (fields.next()) {
+    const part = bytes.subarray(fields.from, fields.to);
+    const limit = FILE_LIMITS.realtimeEntityBytes;
+    const fault = part.length > limit.max ? statedLimit(limit) : heapFault(1 + (part.length >> 3));
+    if (fault !== undefined) throw new TimetableError(`the realtime feed is too large: ${fault}`);
+    try {
+      if (fields.number === FIELD.header) header = FeedHeader.decode(part);
+      if (fields.number !== FIELD.entity) continue;
+      const { tripUpdate, isDeleted } = FeedEntity.decode(part);
+      if (tripUpdate && !isDeleted) trips.push(tripFrom(tripUpdate));
+    } catch (error) {
+      throw notRealtime(describe(error));
+    }
   }
-  const { header, entity } = message;
+  if (fields.isMalformed) throw notRealtime(`it is truncated or malformed at byte ${fields.from}`);
+  if (header === undefined) throw notRealtime('it has no header');
   if (header.incrementality !== FeedHeader.Incrementality.FULL_DATASET)
     throw new TimetableError('the realtime feed is DIFFERENTIAL, but only FULL_DATASET is supported');
   const atMs = 1000 * Number(header.timestamp);
   if (!atMs) throw new TimetableError('the realtime feed has no timestamp, so its age is unknown');
-  const trips = entity.flatMap(({ tripUpdate, isDeleted }) =>
-    tripUpdate && !isDeleted ? tripFrom(tripUpdate) : [],
-  );
   return { atMs, trips };
 }
+
+const notRealtime = (cause: string): TimetableError =>
+  new TimetableError(`the realtime feed is not a GTFS-Realtime protobuf message: ${cause}`);
 
 /** Returns a field only if the feed contains it. The bindings return 0 for an absent number, which would read as "on time". */
 const given = <T extends object, K extends keyof T>(message: T, field: K): NonNullable<T[K]> | undefined =>
