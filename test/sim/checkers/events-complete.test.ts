@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../src/proto/index.js';
-import { KEY_RANGES_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../src/proto/versions.js';
+import {
+  BOOKS_ENTRY_FORMAT,
+  KEY_RANGES_ENTRY_FORMAT,
+  LEDGER_ENTRY_FORMAT,
+} from '../../../src/proto/versions.js';
 import { eventRow } from '../../../src/store/tickets/buckets.js';
 import type { World } from '../world.js';
 import { EventsComplete } from './events-complete.js';
@@ -17,11 +21,12 @@ function complaints(
   told: readonly string[] | undefined,
   refused = false,
   format = LEDGER_ENTRY_FORMAT,
+  markedFormat = BOOKS_ENTRY_FORMAT - 1,
 ): string[] {
   const said: string[] = [];
   const row = told && pb.EventRow.encode({ events: told.map((key) => ({ kind: KEY_SET, key })) }).finish();
   const changes = row === undefined ? [] : [[eventRow(INDEX), row]];
-  const replica = { state: { bucket: () => ({ changes: () => changes }) } };
+  const replica = { state: { bucket: () => ({ changes: () => changes }) }, machine: { markedFormat } };
   const world = { node: () => ({ replica: () => replica }) } as unknown as World;
   const checker = new EventsComplete(
     { changes: [], amended: new Set() },
@@ -45,6 +50,13 @@ describe('EventsComplete', () => {
   it('demands that an entry of a format without events writes no row', () => {
     expect(complaints(undefined, false, KEY_RANGES_ENTRY_FORMAT)).toEqual([]);
     expect(complaints(['k'], false, KEY_RANGES_ENTRY_FORMAT)).toEqual([
+      expect.stringMatching(/wrote a row of events/),
+    ]);
+  });
+
+  it('demands that no entry writes a row once its group uses the format of level 32', () => {
+    expect(complaints(undefined, false, 1, BOOKS_ENTRY_FORMAT)).toEqual([]);
+    expect(complaints(['k'], false, 1, BOOKS_ENTRY_FORMAT)).toEqual([
       expect.stringMatching(/wrote a row of events/),
     ]);
   });

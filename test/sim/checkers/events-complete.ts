@@ -1,12 +1,13 @@
 /**
  * EventsComplete: the event row that an entry writes lists all of the entry's changes and nothing else. The changes are the
  * effects of commands according to `Books`, expired holds, and keys that were set or deleted. From KEY_RANGES_ENTRY_FORMAT on, an
- * entry must write no event row. Rows are read from the replica that applied the entry first, including rows that are not
- * checkpointed yet. This listener must run after `Books`.
+ * entry must write no event row. Timers keep format 1, and must write none once their group uses BOOKS_ENTRY_FORMAT. Rows are read
+ * from the replica that applied the entry first, including rows that are not checkpointed yet. This listener must run after `Books`.
  */
 import { pb } from '../../../src/proto/index.js';
-import { KEY_RANGES_ENTRY_FORMAT } from '../../../src/proto/versions.js';
+import { BOOKS_ENTRY_FORMAT, KEY_RANGES_ENTRY_FORMAT } from '../../../src/proto/versions.js';
 import { eventRow, eventsBucket } from '../../../src/store/tickets/buckets.js';
+import type { TicketMachine } from '../../../src/store/tickets/ticket-machine.js';
 import type { World } from '../world.js';
 import { type Books, changeOf, type Fail, runName } from './books.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
@@ -25,7 +26,8 @@ export class EventsComplete implements CanonListener {
     let row: Uint8Array | undefined;
     for (const [key, value] of replica.state.bucket(bucket)?.changes() ?? [])
       if (key === eventRow(entry.index)) row = value;
-    if (entry.format >= KEY_RANGES_ENTRY_FORMAT) {
+    const { markedFormat } = replica.machine as TicketMachine;
+    if (entry.format >= KEY_RANGES_ENTRY_FORMAT || markedFormat >= BOOKS_ENTRY_FORMAT) {
       if (row !== undefined)
         this.fail(
           'EventsComplete',
