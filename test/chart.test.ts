@@ -1,14 +1,24 @@
 /** Lints and renders the Helm chart. `npm run kubernetes` installs it. */
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { type parse, parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
+import { runWith } from '../src/cli/testing/fakes.js';
+import { temporaryFolder } from '../src/env/testing/temporary-folder.js';
+import type { SecretFiles } from '../src/ops/launch/kubernetes/api.js';
+import { prepareRelease } from '../src/ops/launch/kubernetes/prepare-release.js';
+import { readRelease } from '../src/ops/launch/kubernetes/release.js';
 import { projectRoot } from './cluster/project-root.js';
 import { lacksProgram } from './prerequisites.js';
 
 const IMAGE = ['--set', 'image.repository=localhost/railkv,image.tag=a'];
 const SAMPLE = ['--values', 'deploy/chart/sample-values.yaml'];
+const BACKUP = [
+  '--set',
+  'noBackup=false,backup.claim=a,archive.claim=b,archive.copyClaim=c,secretFiles=keys',
+];
 const EVERYTHING = [
   ...SAMPLE,
+  ...BACKUP,
   ...[
     '--set',
     'ingress.enabled=true,prometheus.enabled=true',
@@ -73,6 +83,74 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
       expect(named(objects, kind)).toEqual(['rail']);
   });
 
+  it('lets the Job delete only the pods of lost nodes', () => {
+    const rules = render('--set', 'nodes.lost={n2-2,n10}').flatMap(({ rules = [] }) => rules);
+    const deleting = rules.filter(({ verbs }) => verbs.includes('delete'));
+    expect(deleting.flatMap(({ resourceNames }) => resourceNames)).toEqual(['rail-1', 'rail-9']);
+  });
+
+  it('runs the backup and the archive job on their claims', () => {
+    const objects = render(...BACKUP);
+    const claimsOf = (name: string) => {
+      const { spec } = objects.find(({ metadata }) => metadata.name === name);
+      const { volumes } = (spec.jobTemplate?.spec ?? spec).template.spec;
+      return volumes.flatMap((each: Rendered) => each.persistentVolumeClaim?.claimName ?? []);
+    };
+    expect([claimsOf('rail-backup'), claimsOf('rail-archive')]).toEqual([['a'], ['b', 'c']]);
+    expect(() => render('--set', 'backup.keep=1d')).toThrow(/backup.claim/);
+    expect(() => render('--set', 'archive.claim=b')).toThrow(/archive.copyClaim/);
+  });
+
+  it('gives Argo CD one preparing Job at a time, and shows it the values that only hooks use', () => {
+    const weights = render().flatMap(({ kind, metadata }) =>
+      kind === 'Job' ? metadata.annotations['helm.sh/hook-weight'] : [],
+    );
+    expect(weights.toSorted()).toEqual(['0', '1']);
+    for (const value of ['nodes.lost={n2}', 'certificates.renew=true'])
+      expect(render('--no-hooks', '--set', value)).not.toEqual(render('--no-hooks'));
+  });
+
+  it.each([
+    ['1.33.4', 40],
+    ['1.34.3', 0],
+  ])('delays the readiness of the services on Kubernetes %s by %i s', (version, seconds) => {
+    const services = render(...SAMPLE, '--kube-version', version).find(
+      ({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'rail-services',
+    );
+    expect(services.spec.template.spec.containers[0].readinessProbe.initialDelaySeconds).toBe(seconds);
+  });
+
+  it('has values that its Job accepts, and keeps the TLS of the console beside an Ingress', async () => {
+    const work = temporaryFolder();
+    await runWith(['cert', 'backup', '--dir', work]);
+    const [job] = render(...EVERYTHING, '--set', 'ipv6=true').filter(({ kind }) => kind === 'Job');
+    const text = job.spec.template.spec.containers[0].env[0].value;
+    expect(text).not.toContain('0.0.0.0:');
+    const secrets = new Map<string, SecretFiles>();
+    await prepareRelease({
+      api: {
+        secret: async () => undefined,
+        claims: async () => [],
+        writeSecret: async (name: string, files: SecretFiles) => Boolean(secrets.set(name, files)),
+      } as never,
+      release: readRelease(text.replaceAll('/opt/railkv', projectRoot).replaceAll('/secrets', work)),
+      work: temporaryFolder(),
+      launcher: {} as never,
+      deploy: {
+        ...{ packageRoot: projectRoot, version: '0', checkContents: async () => {} },
+        validity: { nowMs: Date.now(), lengthMs: 365 * 86_400_000 },
+      },
+    });
+    const file = (kind: string, name: string) => String(secrets.get(`rail-${kind}`)?.[`${kind}__${name}`]);
+    const certOf = (kind: string) => parse(file(kind, 'cluster.yaml')).web.cert;
+    expect([certOf('console'), certOf('shop')]).toEqual([expect.any(String), undefined]);
+    expect(parse(file('backup', 'cluster.yaml')).backup).toEqual({
+      to: '/var/backups/railkv/continuous',
+      keyFrom: 'secrets/backup.keyFrom',
+    });
+    expect(file('archive', 'jobs.env')).toContain('--cert certs/jobs-archive.crt');
+  });
+
   it('restarts no node for a new node, a replacement or a renewal', () => {
     const changed = render('--set', 'nodes.count=5,nodes.lost={n2},certificates.renew=true');
     expect(nodesOf(changed).spec.template).toEqual(nodesOf(render()).spec.template);
@@ -95,7 +173,7 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
 
   it('keeps a numeric namespace a string', () => {
     const subjects = render('--namespace', '2027').flatMap(({ subjects = [] }) => subjects);
-    expect(subjects.map(({ namespace }) => namespace)).toEqual(['2027', '2027']);
+    expect(subjects.map(({ namespace }) => namespace)).toEqual(['2027', '2027', '2027']);
   });
 
   it.each(['rail.prod', '1rail', 'on', 'a'.repeat(41)])('refuses the release name %s', (name) => {

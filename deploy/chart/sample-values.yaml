@@ -1,5 +1,6 @@
 # Sells the sample railway with the sandbox bank. Up to five nodes fit on one machine with two cores.
 acceptDataLoss: true
+noBackup: true
 config:
   logLevel: warn
   services:

@@ -1,7 +1,7 @@
 # The values of the chart. docs/kubernetes.md shows how to use them.
 
 image:
-  # Both are required. Build the image from deploy/Containerfile, at release 0.9 or later.
+  # Both are required. Build the image from deploy/Containerfile, at the release of this chart.
   repository: ''
   tag: ''
   pullPolicy: IfNotPresent
@@ -39,7 +39,7 @@ shop:
   count: 2
   resources: { requests: { cpu: '1', memory: 1Gi }, limits: { memory: 1Gi } }
 
-# The resources of each other pod: the console with the staff site, the timetable's import, the sandbox bank, the Jobs and the pod `admin`.
+# The resources of each other pod: the console with the staff site, the timetable's import, the backup, the sandbox bank, the Jobs and the pod `admin`.
 others:
   resources: { requests: { cpu: 50m, memory: 256Mi }, limits: { memory: 1Gi } }
   # These two apply to every pod except the nodes, so also to the services and the shop.
@@ -49,6 +49,15 @@ others:
 # Keeps a timetable on sale, as deploy.timetable does: { feed: /files/gtfs.zip, days: 14, layout: /files/layout.yaml, options: [] }
 timetable: {}
 
+# The continuous backup, with the keys of the cluster file's section `backup`: { to: 's3://BUCKET/PREFIX', region: eu-central-1, credentialsFrom: /secrets/s3 }.
+# { claim: NAME } writes to an existing claim instead. The key is /secrets/backup.key, unless keyFrom names another file.
+backup: {}
+# States that this cluster needs no backup. A new installation is refused without one of the two.
+noBackup: false
+# Archives departed runs to two existing claims on different disks: { claim: NAME, copyClaim: NAME, keep: 35d, schedule: '30 1 * * *' }.
+# singleCopy: true replaces copyClaim.
+archive: {}
+
 # A bank that takes no real money.
 sandboxBank:
   enabled: false
@@ -57,7 +66,7 @@ sandboxBank:
 certificates:
   # Further names under which clients dial the nodes and the services.
   hosts: []
-  # Renews all certificates at each upgrade, instead of only those with less than a third of their year left.
+  # Renews all certificates at each upgrade and every week, instead of only those with less than a third of their year left.
   renew: false
 
 # Publishes the shop and the payment provider's webhooks at the host of config.web.publicUrl. It needs config.web.trustedProxies.
@@ -75,3 +84,5 @@ prometheus:
   rules: ''
 
 clusterDomain: cluster.local
+# Lets every process listen on IPv6, which a cluster without IPv4 needs.
+ipv6: false

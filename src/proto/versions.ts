@@ -201,8 +201,13 @@ export const TICKET_LIST_FORMAT = 1;
 export const MACHINE_FORMAT = 1;
 /** The format of the deployment.json in which `railkv deploy` records its decisions. There has been only one. */
 export const DEPLOYMENT_FORMAT = 1;
-/** The format of the Secret in which the Helm chart records its nodes. There has been only one. */
-export const NODE_RECORD_FORMAT = 1;
+/**
+ * The formats of the Secret in which the Helm chart records its nodes. A record keeps the format with which it was created.
+ * - 1: the initial format.
+ * - 2: the files of the initial data are compressed with gzip.
+ */
+export const FIRST_NODE_RECORD_FORMAT = 1;
+export const NODE_RECORD_FORMAT = 2;
 
 // --- cluster levels, which enable features ---
 

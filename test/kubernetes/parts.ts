@@ -8,7 +8,7 @@ import { CHART, type Namespace, RELEASE } from './namespace.js';
 const SAMPLE = `--values ${CHART}/sample-values.yaml`;
 /** Only the values that three nodes need to fit on one small machine. */
 const SMALL =
-  '--set acceptDataLoss=true,nodes.resources.requests.cpu=150m,nodes.resources.requests.memory=512Mi';
+  '--set acceptDataLoss=true,noBackup=true,nodes.resources.requests.cpu=150m,nodes.resources.requests.memory=512Mi';
 const BUY =
   "railkv buy --train G105 --from 'Beijing South' --to 'Shanghai Hongqiao' --date +4d --class second --passenger";
 const UNINSTALL = `helm uninstall ${RELEASE} --wait

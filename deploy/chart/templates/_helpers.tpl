@@ -10,6 +10,11 @@ app.kubernetes.io/component: {{ last . }}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The host on which every process listens. */}}
+{{- define "railkv.any" -}}
+{{ ternary "[::]" "0.0.0.0" (.Values.ipv6 | default false) }}
+{{- end }}
+
 {{/* Is not empty if the services and the shop run. */}}
 {{- define "railkv.sells" -}}
 {{- $services := .Values.config.services | default dict }}
@@ -20,8 +25,9 @@ app.kubernetes.io/component: {{ last . }}
 {{- define "railkv.clusterFile" -}}
 {{- $name := .Release.Name }}
 {{- $domain := include "railkv.domain" . }}
+{{- $any := include "railkv.any" . }}
 {{- $hosts := concat (list (printf "%s.%s" $name $domain) "localhost") .Values.certificates.hosts }}
-{{- $console := dict "host" "console" "console" "0.0.0.0:7501" "http" "0.0.0.0:7502" }}
+{{- $console := dict "host" "console" "console" (print $any ":7501") "http" (print $any ":7502") }}
 {{- $deploy := dict "acceptDataLoss" .Values.acceptDataLoss "certificateHosts" $hosts "gateways" (list $console) }}
 {{- $cluster := dict "name" $name "trustedAgencies" list "replicas" (min 3 (int .Values.nodes.count)) }}
 {{- $web := dict "consoleUrl" "https://localhost:7501" }}
@@ -31,9 +37,9 @@ app.kubernetes.io/component: {{ last . }}
     {{- $host := printf "%s-services-%d.%s-services.%s" $name . $name $domain }}
     {{- $services = append $services (dict "host" (printf "services-%d" .) "client" (printf "%s:7401" $host) "http" (printf "%s:7402" $host)) }}
   {{- end }}
-  {{- $_ := set $console "staff" "0.0.0.0:7503" }}
+  {{- $_ := set $console "staff" (print $any ":7503") }}
   {{- $_ = set $deploy "services" $services }}
-  {{- $_ = set $deploy "gateways" (list $console (dict "host" "shop" "shop" "0.0.0.0:7500" "http" "0.0.0.0:7502")) }}
+  {{- $_ = set $deploy "gateways" (list $console (dict "host" "shop" "shop" (print $any ":7500") "http" (print $any ":7502"))) }}
   {{- $_ = set $cluster "sales" "paid" }}
   {{- $web = merge $web (dict "publicUrl" "https://localhost:7500" "staffUrl" "https://localhost:7503") }}
   {{- if .Values.sandboxBank.enabled }}
@@ -43,7 +49,75 @@ app.kubernetes.io/component: {{ last . }}
 {{- with .Values.timetable }}
   {{- $_ := set $deploy "timetable" (merge (dict "host" "timetable") .) }}
 {{- end }}
-{{- mergeOverwrite (dict "cluster" $cluster "web" $web "deploy" $deploy) (deepCopy .Values.config) | toJson }}
+{{- $file := dict "cluster" $cluster "web" $web "deploy" $deploy }}
+{{- with .Values.backup }}
+  {{- if eq (empty .to) (empty .claim) }}{{ fail "backup needs either backup.to, which is an s3:// URL, or backup.claim" }}{{ end }}
+  {{- if $.Values.noBackup }}{{ fail "noBackup contradicts backup: set noBackup=false" }}{{ end }}
+  {{- $_ := set $deploy "backup" (dict "host" "backup") }}
+  {{- $_ = set $file "backup" (merge (omit . "claim") (dict "to" "/var/backups/railkv/continuous" "keyFrom" "/secrets/backup.key")) }}
+{{- end }}
+{{- with .Values.archive }}
+  {{- if eq (empty .copyClaim) (empty .singleCopy) }}{{ fail "archive needs either archive.copyClaim on another disk, or archive.singleCopy=true" }}{{ end }}
+  {{- $_ := set $deploy "archive" (dict "host" "archive") }}
+{{- end }}
+{{- mergeOverwrite $file (deepCopy .Values.config) | toJson }}
+{{- end }}
+
+{{/* The description of this revision for the Jobs, as JSON. */}}
+{{- define "railkv.release" -}}
+{{- $name := .Release.Name }}
+{{- $release := dict "name" $name "domain" (printf "%s.%s" $name (include "railkv.domain" .)) "count" (int .Values.nodes.count) "lost" .Values.nodes.lost }}
+{{- $_ := set $release "template" (include "railkv.nodePod" . | sha256sum) }}
+{{- $_ = set $release "renews" .Values.certificates.renew }}
+{{- $_ = set $release "noBackup" (.Values.noBackup | default false) }}
+{{- $_ = set $release "ipv6" (.Values.ipv6 | default false) }}
+{{- $_ = set $release "checksRestart" false }}
+{{- set $release "file" (include "railkv.clusterFile" . | fromJson) | toJson }}
+{{- end }}
+
+{{/* The rules of an account that runs `railkv kubernetes prepare`. */}}
+{{- define "railkv.jobRules" -}}
+{{- $name := .Release.Name }}
+{{- $secrets := list }}
+{{- range list "authority" "record" "node" "services" "shop" "console" "bank" "timetable" "backup" "archive" "admin" }}
+{{- $secrets = append $secrets (printf "%s-%s" $name .) }}
+{{- end -}}
+- { apiGroups: [''], resources: [secrets], resourceNames: {{ toJson $secrets }}, verbs: [get, update] }
+{{- end }}
+
+{{/* The template of a Job's pod. It takes a dict with the root context as `root`, the `step` of railkv kubernetes, the `account` and the `release`. */}}
+{{- define "railkv.jobPod" -}}
+{{- $root := .root -}}
+metadata:
+  labels: {{- include "railkv.labels" (list $root "hook") | nindent 4 }}
+spec:
+  {{- include "railkv.pod" $root | nindent 2 }}
+  {{- include "railkv.placement" $root | nindent 2 }}
+  serviceAccountName: {{ .account }}
+  restartPolicy: Never
+  containers:
+    - name: hook
+      {{- include "railkv.container" $root | nindent 6 }}
+      args: [kubernetes, {{ .step }}]
+      env: [{ name: RAILKV_RELEASE, value: {{ toJson .release | replace "$" "$$" | quote }} }]
+      resources: {{ toJson $root.Values.others.resources }}
+      volumeMounts:
+        - { name: tmp, mountPath: /tmp }
+        {{- if $root.Values.files }}
+        - { name: files, mountPath: /files, readOnly: true }
+        {{- end }}
+        {{- if $root.Values.secretFiles }}
+        - { name: secrets, mountPath: /secrets, readOnly: true }
+        {{- end }}
+  volumes:
+    # The CAs' keys stay in memory.
+    - { name: tmp, emptyDir: { medium: Memory } }
+    {{- with $root.Values.files }}
+    - {{ merge (dict "name" "files") . | toJson }}
+    {{- end }}
+    {{- with $root.Values.secretFiles }}
+    - { name: secrets, secret: { secretName: {{ . | quote }}, defaultMode: 288 } }
+    {{- end }}
 {{- end }}
 
 {{/* The fields that every pod has. They meet the restricted Pod Security level. */}}
@@ -80,7 +154,8 @@ livenessProbe: { httpGet: { path: /healthz, port: {{ . }} }, periodSeconds: 10, 
 
 {{/*
 The template of a pod that is no node. It takes a dict with the root context as `root`, and these keys:
-`name` of the component, `args` of pod.sh, `resources`, and optionally `port` and `job` for probes and metrics, `env`, and `mount` for a claim.
+`name` of the component, `args` of pod.sh, `resources`, and optionally `port` and `job` for probes and metrics, `env`, `readyAfter` in seconds,
+`restartPolicy`, `mount` for the claim of a StatefulSet, and `claims`, which maps folders of /var/backups/railkv to existing claims.
 */}}
 {{- define "railkv.process" -}}
 {{- $root := .root }}
@@ -93,7 +168,14 @@ metadata:
   annotations:
     {{- $file := include "railkv.clusterFile" $root | fromJson }}
     railkv/config: {{ omit $file "cluster" | toJson | sha256sum }}
+    {{- /* A process reads its passwords and API keys only at its start. */}}
+    {{- with $root.Values.secretFiles }}
+    railkv/secret-files: {{ lookup "v1" "Secret" $root.Release.Namespace . | dig "metadata" "resourceVersion" "" | quote }}
+    {{- end }}
 spec:
+  {{- with .restartPolicy }}
+  restartPolicy: {{ . }}
+  {{- end }}
   {{- include "railkv.pod" $root | nindent 2 }}
   {{- include "railkv.placement" $root | nindent 2 }}
   automountServiceAccountToken: false
@@ -115,10 +197,11 @@ spec:
         - { name: {{ $name }}, value: {{ $value | quote }} }
         {{- end }}
       resources: {{ toJson .resources }}
+      {{- $readyAfter := .readyAfter | default 0 }}
       {{- with .port }}
       ports: [{ name: metrics, containerPort: {{ . }} }]
       {{- include "railkv.liveness" . | nindent 6 }}
-      readinessProbe: { httpGet: { path: /readyz, port: {{ . }} }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 2 }
+      readinessProbe: { httpGet: { path: /readyz, port: {{ . }} }, initialDelaySeconds: {{ $readyAfter }}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 2 }
       {{- end }}
       volumeMounts:
         - { name: secret, mountPath: /secret, readOnly: true }
@@ -130,7 +213,13 @@ spec:
         {{- with .mount }}
         - { name: data, mountPath: {{ . }} }
         {{- end }}
+        {{- range $folder, $_ := .claims }}
+        - { name: {{ $folder }}, mountPath: /var/backups/railkv/{{ $folder }} }
+        {{- end }}
   volumes:
+    {{- range $folder, $claim := .claims }}
+    - { name: {{ $folder }}, persistentVolumeClaim: { claimName: {{ $claim | quote }} } }
+    {{- end }}
     - { name: secret, secret: { secretName: {{ $root.Release.Name }}-{{ .name }}, defaultMode: 288 } }
     - { name: config, emptyDir: { medium: Memory } }
     - { name: tmp, emptyDir: {} }

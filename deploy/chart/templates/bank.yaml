@@ -1,7 +1,7 @@
 {{- if and (include "railkv.sells" .) .Values.sandboxBank.enabled }}
 {{- $name := printf "%s-bank" .Release.Name }}
 {{- $labels := include "railkv.labels" (list . "bank") }}
-{{- $args := list "bank" "payments" "sandbox" "--directory" "/var/lib/railkv-bank/ledger" "--" "--listen" "0.0.0.0:7600" }}
+{{- $args := list "bank" "payments" "sandbox" "--directory" "/var/lib/railkv-bank/ledger" "--" "--listen" (print (include "railkv.any" .) ":7600") }}
 apiVersion: v1
 kind: Service
 metadata:

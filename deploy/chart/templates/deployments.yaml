@@ -19,6 +19,11 @@
 {{- $follow := list "timetable" "timetable" "follow" "--config" "cluster.yaml" }}
 {{- $all = append $all (dict "name" "timetable" "args" $follow "resources" $others "strategy" "Recreate" "env" (dict "RAILKV_JOB" "timetable")) }}
 {{- end }}
+{{- with .Values.backup }}
+{{- $backup := dict "name" "backup" "args" (list "backup" "backup" "run") "resources" $others "strategy" "Recreate" "env" (dict "RAILKV_JOB" "backup") }}
+{{- with .claim }}{{ $_ := set $backup "claims" (dict "continuous" .) }}{{ end }}
+{{- $all = append $all $backup }}
+{{- end }}
 {{- range $all }}
 {{- $labels := include "railkv.labels" (list $ .name) }}
 ---

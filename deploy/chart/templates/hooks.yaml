@@ -1,28 +1,27 @@
 {{- $name := .Release.Name }}
 {{- $events := "pre-install,pre-upgrade,pre-rollback" }}
-{{- $jobs := list (list "prepare" "prepare" "pre-install,pre-rollback" false) }}
+{{- $jobs := list (list "prepare" "prepare" "pre-install,pre-rollback" false 1) }}
 {{- /* A rollback is not refused while a node is missing, because it takes no values, and is the remedy for a bad upgrade. */}}
-{{- $jobs = append $jobs (list "upgrade" "prepare" "pre-upgrade" (not .Values.nodes.restartWhileDown)) }}
+{{- $jobs = append $jobs (list "upgrade" "prepare" "pre-upgrade" (not .Values.nodes.restartWhileDown) 0) }}
 {{- if include "railkv.sells" . }}
-{{- $jobs = append $jobs (list "finish" "finish" "post-install,post-upgrade,post-rollback" false) }}
+{{- $jobs = append $jobs (list "finish" "finish" "post-install,post-upgrade,post-rollback" false 0) }}
 {{- $events = printf "%s,post-install,post-upgrade,post-rollback" $events }}
 {{- end }}
 {{- $account := dict "name" (printf "%s-hook" $name) "annotations" (dict "helm.sh/hook" $events "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") }}
-{{- $secrets := list }}
-{{- range list "authority" "record" "node" "services" "shop" "console" "bank" "timetable" "admin" }}
-{{- $secrets = append $secrets (printf "%s-%s" $name .) }}
-{{- end }}
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{ toJson $account }}
 ---
-# The Job may delete nothing.
+# The Job may delete nothing but the pods of the nodes in nodes.lost.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{ toJson $account }}
 rules:
   - { apiGroups: [''], resources: [secrets], verbs: [create] }
-  - { apiGroups: [''], resources: [secrets], resourceNames: {{ toJson $secrets }}, verbs: [get, update] }
+  {{- include "railkv.jobRules" . | nindent 2 }}
+  {{- range .Values.nodes.lost }}
+  - { apiGroups: [''], resources: [pods], resourceNames: [{{ printf "%s-%d" $name (sub (regexFind "[0-9]+" . | atoi) 1) | quote }}], verbs: [delete] }
+  {{- end }}
   - { apiGroups: [''], resources: [pods, persistentvolumeclaims], verbs: [list] }
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get] }
 ---
@@ -31,12 +30,9 @@ kind: RoleBinding
 metadata: {{ toJson $account }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $account.name }} }
 subjects: [{ kind: ServiceAccount, name: {{ $account.name }}, namespace: {{ .Release.Namespace | quote }} }]
-{{- $release := dict "name" $name "domain" (printf "%s.%s" $name (include "railkv.domain" .)) "count" (int .Values.nodes.count) "lost" .Values.nodes.lost }}
-{{- $_ := set $release "template" (include "railkv.nodePod" . | sha256sum) }}
-{{- $_ = set $release "renews" .Values.certificates.renew }}
-{{- $_ = set $release "file" (include "railkv.clusterFile" . | fromJson) }}
+{{- $release := include "railkv.release" . | fromJson }}
 {{- range $jobs }}
-{{- $_ = set $release "checksRestart" (index . 3) }}
+{{- $_ := set $release "checksRestart" (index . 3) }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -45,41 +41,13 @@ metadata:
   labels: {{- include "railkv.labels" (list $ "hook") | nindent 4 }}
   annotations:
     helm.sh/hook: {{ index . 2 }}
+    # Argo CD runs the hooks of an installation and of an upgrade in one sync, and those of equal weight at once.
+    helm.sh/hook-weight: {{ index . 4 | quote }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   ttlSecondsAfterFinished: 86400
   # A refusal is final, whereas the last step may have to wait for the nodes.
   backoffLimit: {{ if eq (index . 1) "finish" }}5{{ else }}0{{ end }}
-  template:
-    metadata:
-      labels: {{- include "railkv.labels" (list $ "hook") | nindent 8 }}
-    spec:
-      {{- include "railkv.pod" $ | nindent 6 }}
-      {{- include "railkv.placement" $ | nindent 6 }}
-      serviceAccountName: {{ $account.name }}
-      restartPolicy: Never
-      containers:
-        - name: hook
-          {{- include "railkv.container" $ | nindent 10 }}
-          args: [kubernetes, {{ index . 1 }}]
-          env: [{ name: RAILKV_RELEASE, value: {{ toJson $release | replace "$" "$$" | quote }} }]
-          resources: {{ toJson $.Values.others.resources }}
-          volumeMounts:
-            - { name: tmp, mountPath: /tmp }
-            {{- if $.Values.files }}
-            - { name: files, mountPath: /files, readOnly: true }
-            {{- end }}
-            {{- if $.Values.secretFiles }}
-            - { name: secrets, mountPath: /secrets, readOnly: true }
-            {{- end }}
-      volumes:
-        # The CAs' keys stay in memory.
-        - { name: tmp, emptyDir: { medium: Memory } }
-        {{- with $.Values.files }}
-        - {{ merge (dict "name" "files") . | toJson }}
-        {{- end }}
-        {{- with $.Values.secretFiles }}
-        - { name: secrets, secret: { secretName: {{ . | quote }}, defaultMode: 288 } }
-        {{- end }}
+  template: {{- include "railkv.jobPod" (dict "root" $ "step" (index . 1) "account" $account.name "release" $release) | nindent 4 }}
 {{- end }}

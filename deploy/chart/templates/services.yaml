@@ -2,7 +2,8 @@
 {{- $name := printf "%s-services" .Release.Name }}
 {{- $labels := include "railkv.labels" (list . "services") }}
 {{- $address := printf "$(POD).%s.%s:7401" $name (include "railkv.domain" .) }}
-{{- $args := list "services-" "services" "--config" "cluster.yaml" "--client" "0.0.0.0:7401" "--advertise" $address "--http" "0.0.0.0:7402" }}
+{{- $any := include "railkv.any" . }}
+{{- $args := list "services-" "services" "--config" "cluster.yaml" "--client" (print $any ":7401") "--advertise" $address "--http" (print $any ":7402") }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -34,9 +35,11 @@ spec:
   podManagementPolicy: Parallel
   # Clients dial each process by its name, for which DNS may give the old address for 30 seconds.
   minReadySeconds: 40
+  {{- /* Before 1.34, Kubernetes ignores that field with the policy Parallel, so the probe waits instead. */}}
+  {{- $readyAfter := ternary 40 0 (semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version) }}
   selector:
     matchLabels: {{- $labels | nindent 6 }}
-  template: {{- include "railkv.process" (dict "root" . "name" "services" "args" $args "resources" .Values.services.resources "port" 7402 "job" "railkv-services") | nindent 4 }}
+  template: {{- include "railkv.process" (dict "root" . "name" "services" "args" $args "resources" .Values.services.resources "port" 7402 "readyAfter" $readyAfter "job" "railkv-services") | nindent 4 }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -121,9 +121,9 @@ export const BREAKS = {
     step: 'Move a former backup out of the target if it must stay. Delete one that `status` reports with `railkv backup prune ID`.',
   },
   'deploy-backup': {
-    title: '`railkv deploy` refuses a new deployment without a backup.',
-    gain: 'A cluster could go live with nothing to restore. Existing deployments and the Helm chart are not affected.',
-    step: 'In the file of a new deployment, add `deploy.backup` or `deploy.snapshots`, or set `deploy.noBackup: true`.',
+    title: '`railkv deploy` and the Helm chart refuse a new deployment without a backup.',
+    gain: 'A cluster could go live with nothing to restore. Existing deployments and releases are not affected.',
+    step: 'In the file of a new deployment, add `deploy.backup` or `deploy.snapshots`, or set `deploy.noBackup: true`. In the values of a new release, set `backup` or `noBackup`.',
   },
   'token-milliseconds': {
     title: 'A token whose `exp` is in milliseconds is refused.',

@@ -5,11 +5,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from '@commander-js/extra-typings';
 import { PLACES } from '../../../ops/deploy/machine-manifest.js';
+import type { DeployReport } from '../../../ops/deploy/plan/write-deployment.js';
 import { kubernetesOfPod } from '../../../ops/launch/kubernetes/api.js';
 import {
+  checkBackup,
   finishRelease,
   prepareRelease,
   type ReleaseParts,
+  renewRelease,
 } from '../../../ops/launch/kubernetes/prepare-release.js';
 import { prepareVolume } from '../../../ops/launch/kubernetes/prepare-volume.js';
 import { RELEASE_VARIABLE, readRelease } from '../../../ops/launch/kubernetes/release.js';
@@ -34,7 +37,17 @@ export function addKubernetes(parent: Command, cli: Cli): void {
     return command;
   };
   const prepare = step('prepare', 'Check a new revision of the release, and write its Secrets.');
-  prepare.action(() => cli.run(prepare, 'changes', prepareRevision));
+  prepare.action(() =>
+    cli.run(prepare, 'changes', async (invocation) => {
+      const parts = partsOf(invocation);
+      await checkBackup(parts);
+      return resultOf(await prepareRelease(parts));
+    }),
+  );
+  const renew = step('renew', 'Renew the certificates of the deployed revision that are due.');
+  renew.action(() =>
+    cli.run(renew, 'changes', async (invocation) => resultOf(await renewRelease(partsOf(invocation)))),
+  );
   const finish = step('finish', 'Set the sales mode paid, if an upgrade has added the services.');
   finish.action(() =>
     cli.run(finish, 'changes', async (invocation) => {
@@ -65,8 +78,7 @@ function partsOf({ host, terminal }: Invocation): ReleaseParts {
   };
 }
 
-async function prepareRevision(invocation: Invocation): Promise<Result> {
-  const { clusterId = '', credentials } = await prepareRelease(partsOf(invocation));
+function resultOf({ clusterId = '', credentials }: DeployReport): Result {
   return {
     human: `cluster ${clusterId}\n${credentials.map(({ name, change }) => `  ${change} ${name}\n`).join('')}`,
     json: { clusterId, credentials: credentials.map(({ name, change }) => ({ name, change })) },

@@ -4,6 +4,7 @@ import { basename, extname, join } from 'node:path';
 import { Document } from 'yaml';
 import { isWildcardHost } from '../../../edge/address.js';
 import type { CallerRole } from '../../../proto/principal.js';
+import { isLoopbackUrl } from '../../../railway/config/web-section.js';
 import { DEPLOYED_FILE } from '../../../rules/cluster/jobs.js';
 import type { ConfiguredNode } from '../../../server/config/store-config.js';
 import { BARCODE_PUBLIC_FILE } from '../../local-cluster/barcode-key.js';
@@ -145,13 +146,16 @@ export class MachineContents {
   #addGateway({ shop, console, staff, http }: DeploySection['gateways'][number], suffix: string): void {
     const { deployment } = this.sources;
     const { publicUrl, consoleUrl, staffUrl } = deployment.config.web ?? {};
-    const urls = [shop && publicUrl, console && consoleUrl, staff && staffUrl].flatMap((url) =>
-      url ? new URL(url).hostname.replace(/^\[|\]$/g, '') : [],
+    const siteUrls = [shop && publicUrl, console && consoleUrl, staff && staffUrl].flatMap(
+      (url) => url || [],
     );
+    const urls = siteUrls.map((url) => new URL(url).hostname.replace(/^\[|\]$/g, ''));
+    // No proxy ends the TLS of sites that are reached through a forwarded port.
+    const isForwarded = deployment.config.web?.cert === undefined && siteUrls.every(isLoopbackUrl);
     const own = [shop, console, staff]
       .flatMap((address) => (address ? hostOf(address) : []))
       .filter((host) => !isWildcardHost(host));
-    const hosts = signsOwnHttps(deployment) ? [...new Set([...urls, ...own])] : [];
+    const hosts = signsOwnHttps(deployment) || isForwarded ? [...new Set([...urls, ...own])] : [];
     const shopCert = shop && this.#addCaller(`shop${suffix.slice(1)}`, 'shop', hosts);
     const consoleCert = (console ?? staff) && this.#addCaller(`console${suffix.slice(1)}`, 'reader', hosts);
     const cert = shopCert ?? consoleCert ?? '';

@@ -1,13 +1,14 @@
 /** Runs the chart's Job and init container against a Kubernetes API in memory. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { projectRoot } from '../../../../test/cluster/project-root.js';
 import type { RailkvClient } from '../../../client/index.js';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import type { Kubernetes, Secret } from './api.js';
-import { readNodeRecord } from './node-record.js';
-import { prepareRelease } from './prepare-release.js';
+import { readNodeRecord, updateNodeRecord } from './node-record.js';
+import { checkBackup, prepareRelease, type ReleaseParts, renewRelease } from './prepare-release.js';
 import { prepareVolume } from './prepare-volume.js';
 import type { Release } from './release.js';
 
@@ -17,6 +18,8 @@ class Namespace {
   readonly secrets = new Map<string, Secret>();
   readonly decommissioned: string[] = [];
   readonly joined: string[] = [];
+  readonly forcedOut: string[] = [];
+  terminating: string[] = [];
   ready = ['rail-0', 'rail-1', 'rail-2'];
   /** The number of writes that succeed before the writer dies. */
   writesLeft = Number.POSITIVE_INFINITY;
@@ -30,22 +33,28 @@ class Namespace {
       return true;
     },
     annotations: async () => ({ 'railkv/pod-template': 'first' }),
-    pods: async () => this.ready.map((name) => ({ name, isReady: true })),
+    pods: async () => [
+      ...this.terminating.map((name) => ({ name, isReady: false, terminatingUid: 'uid' })),
+      ...this.ready.map((name) => ({ name, isReady: true })),
+    ],
+    forceOut: async (pod) => void this.forcedOut.push(pod),
     claims: async () => [],
   };
 
-  revise(changes: Partial<Release> = {}) {
+  revise(changes: Partial<Release> = {}, job: (parts: ReleaseParts) => Promise<unknown> = prepareRelease) {
     const operations = {
       decommission: async (id: string) => void this.decommissioned.push(id),
       nodes: async () => ({ nodes: ['n1', 'n2', 'n3'].map((nodeId) => ({ node: { nodeId } })) }),
     };
-    return prepareRelease({
+    return job({
       api: this.api,
       release: {
         ...{ name: 'rail', domain: 'rail.test', count: 3, lost: [], template: 'first' },
         ...{
           checksRestart: true,
           renews: false,
+          noBackup: false,
+          ipv6: false,
           file: { cluster: { name: 'rail' }, deploy: {} },
           ...changes,
         },
@@ -116,12 +125,66 @@ describe('the volume of a node', () => {
 });
 
 describe('a revision of the release', () => {
+  it('keeps a record of format 1, whose initial data is not compressed', async () => {
+    const space = await installed();
+    const plain = (files = {}) =>
+      Object.fromEntries(
+        Object.entries<string>(files).map(([path, text]) => [
+          path,
+          gunzipSync(Buffer.from(text, 'base64')).toString('base64'),
+        ]),
+      );
+    await updateNodeRecord(space.api, 'rail', (now) => ({
+      ...now!,
+      format: 1,
+      nodes: now!.nodes.map((node) => ({ ...node, initial: plain(node.initial) })),
+    }));
+    await space.revise();
+    const data = temporaryFolder();
+    expect([await space.start(0, data), await space.start(0, data)]).toEqual(['n1', 'n1']);
+    expect((await readNodeRecord(space.api, 'rail'))?.format).toBe(1);
+  });
+
+  it('fits nine nodes into the 1 MiB of a Secret', async () => {
+    const space = new Namespace();
+    await space.revise({ count: 9 });
+    for (const { files } of space.secrets.values())
+      expect(Buffer.concat(Object.values(files)).length).toBeLessThan(2 ** 20);
+  });
+
+  it('needs a backup or noBackup, unless the release exists', async () => {
+    const space = new Namespace();
+    await expect(space.revise({}, checkBackup)).rejects.toThrow('nothing would back this cluster up');
+    await space.revise({ noBackup: true }, checkBackup);
+    await space.revise({ file: { backup: {} } }, checkBackup);
+    await space.revise();
+    await space.revise({}, checkBackup);
+  });
+
+  it('renews its certificates, but not over the Secrets of another revision', async () => {
+    const space = await installed();
+    const certificate = () => String(space.secrets.get('rail-admin')?.files['admin__certs__operator.crt']);
+    const first = certificate();
+    await space.revise({ renews: true }, renewRelease);
+    expect(certificate()).not.toBe(first);
+    await space.revise({ count: 4 });
+    await expect(space.revise({}, renewRelease)).rejects.toEqual(reason('NODE_STATE_CONFLICT'));
+  });
+
+  it('forces out only the terminating pod of a lost node, and not its successor', async () => {
+    const space = await installed();
+    space.terminating = ['rail-1', 'rail-2'];
+    await space.revise({ lost: ['n2'] });
+    await space.revise({ lost: ['n2'] });
+    expect(space.forcedOut).toEqual(['rail-1']);
+  });
+
   it.each([0, 1, 2])('can be repeated if its first Job died after %i writes', async (writes) => {
     const space = new Namespace();
     space.writesLeft = writes;
     await expect(space.revise()).rejects.toThrow('killed');
     space.writesLeft = Number.POSITIVE_INFINITY;
-    const { clusterId } = await space.revise();
+    const { clusterId } = (await space.revise()) as { clusterId: string };
     expect((await readNodeRecord(space.api, 'rail'))?.clusterId).toBe(clusterId);
     expect(await space.start(0)).toBe('n1');
   });

@@ -45,7 +45,11 @@ export async function planNodes(parts: ChangeParts, { nodes, formerIds }: NodeRe
     nodes.slice(count).filter(({ id }) => !lost.includes(id)),
     nodes.length,
   );
-  for (const { id } of nodes) if (lost.includes(id)) await decommissionLost(parts, id);
+  for (const [pod, { id }] of nodes.entries()) {
+    if (!lost.includes(id)) continue;
+    await decommissionLost(parts, id);
+    await forceOutIfStuck(parts, `${name}-${pod}`);
+  }
   return Array.from({ length: count }, (_, pod) => {
     const id = nodes[pod]?.id;
     return id === undefined || lost.includes(id) ? freshId(pod, used) : id;
@@ -68,7 +72,7 @@ async function checkRestart({ api, release }: ChangeParts, count: number): Promi
       'WOULD_STOP_SALES',
       `this upgrade restarts the nodes, but ${missing.join(', ')} is not ready, so the sales could stop. Nothing was changed.`,
       {
-        next: 'repair or replace that node first; if only this upgrade can repair it, add --set nodes.restartWhileDown=true',
+        next: 'repair or replace that node first; if only this upgrade can repair it, add --set nodes.restartWhileDown=true, and then delete the crashing pods (docs/kubernetes.md#if-the-nodes-crash)',
       },
     );
 }
@@ -106,6 +110,12 @@ async function checkDropped(
       `${members.join(', ')} is not decommissioned`,
       `keep the nodes with --set nodes.count=${before}, or first run railkv node decommission for each of them`,
     );
+}
+
+/** A pod whose machine is gone stays Terminating, and gets no successor. Its node is decommissioned, so it is harmless if it still runs. */
+async function forceOutIfStuck({ api, release }: ChangeParts, name: string): Promise<void> {
+  const uid = (await api.pods(nodeSelector(release))).find((pod) => pod.name === name)?.terminatingUid;
+  if (uid !== undefined) await api.forceOut(name, uid);
 }
 
 async function decommissionLost({ connect, pause }: ChangeParts, id: string): Promise<void> {

@@ -3,7 +3,7 @@
  * so it outlives pods, volumes and the release. Without it, an empty volume could not tell a first installation from a lost disk.
  */
 import { z } from 'zod';
-import { NODE_RECORD_FORMAT } from '../../../proto/versions.js';
+import { FIRST_NODE_RECORD_FORMAT, NODE_RECORD_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { Kubernetes } from './api.js';
 
@@ -23,8 +23,10 @@ const node = z.object({
 });
 
 const shape = z.object({
-  format: z.literal(NODE_RECORD_FORMAT),
+  format: z.literal([FIRST_NODE_RECORD_FORMAT, NODE_RECORD_FORMAT]),
   clusterId: z.string(),
+  /** The digest of the revision whose Job wrote the Secrets last. */
+  revision: z.string().optional(),
   /** Whether the sales mode has been set to `paid`. */
   isPaid: z.boolean(),
   /** The ids that pods have had before. None is used again. */

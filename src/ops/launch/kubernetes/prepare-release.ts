@@ -4,6 +4,7 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { stringify } from 'yaml';
 import type { RailkvClient } from '../../../client/index.js';
 import { salesToWire } from '../../../proto/placement-names.js';
@@ -30,7 +31,7 @@ import {
   readNodeRecord,
   updateNodeRecord,
 } from './node-record.js';
-import { nodeEntry, nodeSelector, type Release } from './release.js';
+import { digestOf, nodeEntry, nodeSelector, type Release } from './release.js';
 
 /** A node creates this file of 64 MiB again at its first start, and a Secret holds only 1 MiB. */
 const RESERVE = 'reserve';
@@ -44,6 +45,30 @@ export interface ReleaseParts {
   readonly deploy: Pick<DeployOptions, 'packageRoot' | 'version' | 'validity' | 'checkContents'>;
 }
 
+const hasBackup = ({ file }: Release): boolean => file['backup'] !== undefined;
+
+/** Refuses a new installation without a backup. An existing release can always be upgraded. */
+export async function checkBackup({ api, release }: Pick<ReleaseParts, 'api' | 'release'>): Promise<void> {
+  if (hasBackup(release) || release.noBackup || (await readNodeRecord(api, release.name))) return;
+  throw new UsageError(
+    'nothing would back this cluster up, so a lost site or a wrong deletion would lose all its data. Nothing was created.',
+    'set backup.to or backup.claim (docs/kubernetes.md#backup-and-archive); if the cluster needs no backup, set noBackup=true',
+  );
+}
+
+/** Repeats the deployed revision's Job, which renews the certificates that are due. */
+export async function renewRelease(parts: ReleaseParts): Promise<DeployReport> {
+  const { api, release } = parts;
+  const record = await readNodeRecord(api, release.name);
+  if (record === undefined) throw missingRecord(release.name);
+  if (record.revision === digestOf(release)) return await prepareRelease(parts);
+  throw new CommandFailed(
+    'NODE_STATE_CONFLICT',
+    `the Secrets of ${release.name} belong to another revision, whose upgrade is running or has failed. Nothing was renewed.`,
+    { next: 'finish that upgrade, or roll it back' },
+  );
+}
+
 export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport> {
   const { api, release, work, deploy } = parts;
   const output = join(work, 'site');
@@ -55,8 +80,8 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
       : await planNodes({ api, release, connect, pause: (ms) => parts.launcher.terminal.pause(ms) }, record),
   );
   const file = join(work, 'values.yaml');
-  // The chart cannot schedule a backup.
-  const processes = { ...Object(release.file['deploy']), noBackup: true };
+  // `checkBackup` refuses a missing backup in the chart's own terms.
+  const processes = { ...Object(release.file['deploy']), noBackup: !hasBackup(release) };
   writeFileSync(
     file,
     stringify({
@@ -106,7 +131,9 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
     return {
       id,
       joins: false,
-      initial: Object.fromEntries(files.map(([path, content]) => [path, content.toString('base64')])),
+      initial: Object.fromEntries(
+        files.map(([path, content]) => [path, gzipSync(content).toString('base64')]),
+      ),
     };
   };
   // The record comes first. If the Job dies after it, no pod has the files with which it could use a new id.
@@ -121,7 +148,8 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
       ...before.formerIds,
       ...before.nodes.map(({ id }) => id).filter((id) => !ids.includes(id)),
     ];
-    return { format: NODE_RECORD_FORMAT, clusterId, isPaid: before.isPaid, formerIds, nodes };
+    const format = record?.format ?? NODE_RECORD_FORMAT;
+    return { format, clusterId, revision: digestOf(release), isPaid: before.isPaid, formerIds, nodes };
   });
   await write(api, `${release.name}-authority`, folderAt(authority), version);
   for (const [kind, files] of secretsOfPods(report, output))

@@ -8,6 +8,8 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { FIRST_NODE_RECORD_FORMAT } from '../../../proto/versions.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { clusterIn, placeDirectory } from '../../deploy/install/node-data.js';
@@ -70,7 +72,7 @@ export async function prepareVolume(options: VolumeOptions): Promise<string> {
       return { ...each, volume };
     });
     if (node.token !== undefined) await options.join(id, node.token);
-    else await installFiles(directory, node.initial ?? {});
+    else await installFiles(directory, node.initial ?? {}, record.format > FIRST_NODE_RECORD_FORMAT);
   }
   await update(({ joins }) => ({ id, joins, volume }));
   return id;
@@ -82,12 +84,17 @@ function nameOfVolume(data: string): string {
   return readIfThere(path) ?? '';
 }
 
-async function installFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
+async function installFiles(
+  directory: string,
+  files: Readonly<Record<string, string>>,
+  isCompressed: boolean,
+): Promise<void> {
   const partial = `${directory}.partial`;
   rmSync(partial, { recursive: true, force: true });
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(partial, name)), { recursive: true, mode: 0o700 });
-    writeFileSync(join(partial, name), content, { encoding: 'base64', mode: 0o600 });
+    const bytes = Buffer.from(content, 'base64');
+    writeFileSync(join(partial, name), isCompressed ? gunzipSync(bytes) : bytes, { mode: 0o600 });
   }
   await placeDirectory(partial, directory);
 }

@@ -1,4 +1,5 @@
-/** The description of a revision that the chart passes to its Job, in deploy/chart/templates/hooks.yaml. */
+/** The description of a revision that the chart passes to its Job, in deploy/chart/templates/_helpers.tpl. */
+import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { UsageError } from '../../../text/usage-error.js';
 
@@ -15,6 +16,9 @@ const shape = z.object({
   /** Whether a change of the template is refused while a node is missing. */
   checksRestart: z.boolean(),
   renews: z.boolean(),
+  /** Whether the operator has stated that the cluster needs no backup. */
+  noBackup: z.boolean(),
+  ipv6: z.boolean(),
   /** The cluster file without its nodes. */
   file: z.record(z.string(), z.unknown()),
 });
@@ -32,18 +36,22 @@ export function readRelease(text: string | undefined): Release {
   }
 }
 
+/** Identifies a revision, whichever of its Jobs runs. */
+export const digestOf = ({ count, lost, template, file }: Release): string =>
+  hash('sha256', JSON.stringify([count, lost, template, file]));
+
 export const nodeSelector = ({ name }: Release): string =>
   `app.kubernetes.io/instance=${name},app.kubernetes.io/component=node`;
 
 /** Returns the entry of a pod's node in the cluster file. Each pod counts as a machine. */
-export function nodeEntry({ name, domain }: Release, id: string, pod: number) {
+export function nodeEntry({ name, domain, ipv6 }: Release, id: string, pod: number) {
   const host = `${name}-${pod}.${domain}`;
   return {
     id,
     host: `node-${pod}`,
     peer: `${host}:7101`,
     client: `${host}:7201`,
-    http: '0.0.0.0:7301',
-    listen: '0.0.0.0',
+    http: ipv6 ? '[::]:7301' : '0.0.0.0:7301',
+    listen: ipv6 ? '::' : '0.0.0.0',
   };
 }

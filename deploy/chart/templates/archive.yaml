@@ -1,0 +1,22 @@
+{{- with .Values.archive }}
+{{- $claims := dict "archive" .claim }}
+{{- $copy := list "--single-copy" }}
+{{- with .copyClaim }}
+{{- $_ := set $claims "archive-copy" . }}
+{{- $copy = list "--copy" "/var/backups/railkv/archive-copy" }}
+{{- end }}
+{{- $args := concat (list "archive" "archive" "/var/backups/railkv/archive" "--keep" (.keep | default "35d")) $copy }}
+{{- $process := dict "root" $ "name" "archive" "args" $args "resources" $.Values.others.resources "claims" $claims "restartPolicy" "Never" "env" (dict "RAILKV_JOB" "archive") }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ $.Release.Name }}-archive
+  labels: {{- include "railkv.labels" (list $ "archive") | nindent 4 }}
+spec:
+  schedule: {{ .schedule | default "30 1 * * *" | quote }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      activeDeadlineSeconds: 72000
+      template: {{- include "railkv.process" $process | nindent 8 }}
+{{- end }}
