@@ -92,9 +92,20 @@ it('finds wrong commands in code, in sentences and in messages', () => {
   );
 });
 
+/** The first column of the changelog's table of removed names. */
+const REMOVED = /^\| `railkv [^`]+` (?=\|)/gm;
+
+it('refuses every command that the changelog lists as removed', () => {
+  const cells = readPage('CHANGELOG.md').match(REMOVED) ?? [];
+  expect(cells).not.toEqual([]);
+  expect(faultsOf(commandsIn(program, 'CHANGELOG.md', cells.join('\n')))).toHaveLength(cells.length);
+});
+
 it('accepts every command that the project suggests', () => {
   const files = projectFiles().filter((path) => FILES.test(path));
-  const suggestions = files.flatMap((path) => commandsIn(program, path, readPage(path)));
+  const read = (path: string) =>
+    path === 'CHANGELOG.md' ? readPage(path).replaceAll(REMOVED, '') : readPage(path);
+  const suggestions = files.flatMap((path) => commandsIn(program, path, read(path)));
   expect(suggestions.length).toBeGreaterThan(1_500);
   expect(faultsOf(suggestions)).toEqual([]);
 });
