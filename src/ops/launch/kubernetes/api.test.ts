@@ -24,11 +24,15 @@ async function serverWith(...replies: [status: number, body?: object][]) {
   }))
     writeFileSync(join(folder, name), content);
   const requests: [string | undefined, unknown][] = [];
-  const server = createServer({ cert: read('api.crt'), key: read('api.key') }, async (request, response) => {
-    requests.push([request.method, JSON.parse((await text(request)) || 'null')]);
-    const [status, body = {}] = replies.shift() ?? [429];
-    response.writeHead(status, { 'retry-after': '0', connection: 'close' }).end(JSON.stringify(body));
-  });
+  const server = createServer(
+    { cert: read('api.crt'), key: read('api.key') },
+    (request, response) =>
+      void text(request).then((sent) => {
+        requests.push([request.method, JSON.parse(sent || 'null')]);
+        const [status, body = {}] = replies.shift() ?? [429];
+        response.writeHead(status, { 'retry-after': '0', connection: 'close' }).end(JSON.stringify(body));
+      }),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
   const port = String((server.address() as AddressInfo).port);
