@@ -10,7 +10,7 @@ export interface Cli {
   readonly host: CliHost;
   /**
    * Calls `work`, which implements `command`, and records the exit code. If the hints that suggest a next command have to repeat
-   * the user's options, `run` first loads the definitions of the other commands.
+   * the user's options, `run` first loads the outlines of the other commands.
    * @param kind `changes` if the command may change the cluster, or `serves` if it runs a server. A `serves` command prints hints
    *   only after a failure, so the other commands are loaded only then.
    */
@@ -28,6 +28,7 @@ const PRIVATE_OUTPUTS = [
   'cert token',
   'contact',
   'export',
+  'kv export',
   'messages list',
   'order',
   'orders',
@@ -45,7 +46,7 @@ function printsPrivateData(command: CliCommand): boolean {
 }
 
 /**
- * @param addOthers Loads the definitions of all other commands. A next-step hint repeats the user's connection options (such as
+ * @param addOthers Loads the outlines of all other commands. A next-step hint repeats the user's connection options (such as
  *   --cluster), so the CLI must know which of those options the suggested command accepts.
  */
 export function makeCli(

@@ -33,6 +33,7 @@ export const FILE_LIMITS = {
     unit: 'bytes',
   },
   savedBytes: { of: 'a recovery plan, snapshot manifest or ticket list', max: 256 * MIB, unit: 'bytes' },
+  keyLine: { of: 'a line of a file of plain keys', max: 1_000_000, unit: 'characters' },
   logoBytes: { of: 'a logo', max: 100 * KIB, unit: 'bytes' },
 } as const satisfies Record<string, FileLimit>;
 

@@ -2,6 +2,7 @@
  * Formats `-o json` output: one document, followed by a line break. docs/reference/cli-json.md lists the fields. New fields may be added, but
  * existing fields are never removed.
  */
+import { isUtf8 } from 'node:buffer';
 import { escapeControlsInLines } from '../../text/escape.js';
 
 export type Json =
@@ -16,9 +17,6 @@ export const renderJsonLine = (value: object): string => `${escapeControlsInLine
 
 /** Represents a value from the key-value store in JSON: as text if it is valid UTF-8, otherwise as base64. */
 export function jsonBytes(bytes: Uint8Array): { text: string } | { base64: string } {
-  try {
-    return { text: new TextDecoder('utf-8', { fatal: true }).decode(bytes) };
-  } catch {
-    return { base64: Buffer.from(bytes).toString('base64') };
-  }
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return isUtf8(buffer) ? { text: buffer.toString() } : { base64: buffer.toString('base64') };
 }

@@ -2,6 +2,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { Cli } from '../../cli.js';
 import { addGet, addScan, addWatch } from './read.js';
+import { addExport, addImport } from './transfer.js';
 import { addTxn } from './txn.js';
 import { addAdd, addCas, addDecr, addDel, addPut, addSettle } from './write.js';
 
@@ -19,4 +20,6 @@ export function addKv(parent: Command, cli: Cli): void {
   addTxn(kv, cli);
   addWatch(kv, cli);
   addSettle(kv, cli);
+  addExport(kv, cli);
+  addImport(kv, cli);
 }

@@ -1,12 +1,24 @@
-/** Formats the values of plain keys, and parses their TTL. */
+/** What the commands for plain keys share: values, TTLs and progress. */
 import type { KvEntry, KvTxnResult } from '../../../client/index.js';
 import { TTL_MS_MAX, TTL_MS_MIN } from '../../../proto/kv-txn.js';
 import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag } from '../../dates.js';
 import { type Json, jsonBytes } from '../../output/json.js';
+import type { Terminal } from '../../terminal.js';
 
 const SHOWN_MAX = 80;
+const PROGRESS_EVERY_MS = 2_000;
+
+/** Returns a function that now and then prints how many keys are done, for work whose total is unknown. */
+export function countingProgress(terminal: Terminal, done: string): (count: number) => void {
+  let reportedMs = terminal.now();
+  return (count) => {
+    if (terminal.now() - reportedMs < PROGRESS_EVERY_MS) return;
+    reportedMs = terminal.now();
+    terminal.err(`${done} ${count} keys so far\n`);
+  };
+}
 
 /** Converts `--ttl` to SDK call options. The result is empty if the flag was not given. */
 export function ttlOf(ttl: string | undefined): { readonly ttlMs?: number } {

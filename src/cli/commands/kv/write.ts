@@ -10,9 +10,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, optionGroup, parseCount, requestIdOf, requestIdOption } from '../../options.js';
 import { jsonBytes } from '../../output/json.js';
 import { settled } from '../../settled.js';
-import { textOf, ttlOf, txnJson } from './values.js';
-
-const PROGRESS_EVERY_MS = 2_000;
+import { countingProgress, textOf, ttlOf, txnJson } from './values.js';
 
 const writing = optionGroup((command: Command) => clusterOptions(requestIdOption(command)));
 
@@ -92,12 +90,7 @@ export function addDel(kv: Command, cli: Cli): void {
 async function deletePrefix(invocation: Invocation, prefix: string): Promise<Result> {
   const { terminal, call } = invocation;
   const client = await invocation.client();
-  let reportedMs = terminal.now();
-  const onProgress = (count: number): void => {
-    if (terminal.now() - reportedMs < PROGRESS_EVERY_MS) return;
-    reportedMs = terminal.now();
-    terminal.err(`deleted ${count} keys so far\n`);
-  };
+  const onProgress = countingProgress(terminal, 'deleted');
   const { deleted } = await client.kv.deletePrefix(prefix, { ...call, onProgress });
   return {
     human: `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'} with the prefix ${escapeControls(prefix)}\n`,

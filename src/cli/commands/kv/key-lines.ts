@@ -1,0 +1,87 @@
+/** Reads the file of `railkv kv import` as a stream. */
+import { createReadStream, statSync } from 'node:fs';
+import { z } from 'zod';
+import { isServiceKey } from '../../../proto/keys.js';
+import { keyProblem, valueProblem } from '../../../proto/kv-txn.js';
+import { checkedEncoding, decoderOf, EncodingError } from '../../../text/encoding.js';
+import { FILE_LIMITS, statedLimit } from '../../../text/file-limits.js';
+import { TextFileError } from '../../../text/text-file.js';
+import { whyUnreadable } from '../../../text/why-unreadable.js';
+
+export interface KeyLine {
+  readonly key: string;
+  readonly value: Buffer;
+  readonly expiresMs: number | undefined;
+}
+
+const FORM =
+  'a line must be {"key": TEXT, "value": TEXT or {"base64": TEXT}}, and may have a time in "expires"';
+
+const text = z
+  .string()
+  .refine((each) => each.isWellFormed())
+  .transform((each) => Buffer.from(each));
+
+const lineSchema = z.strictObject({
+  key: z.string(),
+  value: z.union([
+    text,
+    z.strictObject({ text }).transform((each) => each.text),
+    z.strictObject({ base64: z.base64() }).transform(({ base64 }) => Buffer.from(base64, 'base64')),
+  ]),
+  expires: z.iso.datetime({ offset: true }).nullish(),
+  revision: z.number().optional(), // An export has it, but the cluster assigns a new one.
+});
+
+/** @throws TextFileError with the file and the line of the first fault */
+export async function* readKeyLines(path: string): AsyncGenerator<KeyLine> {
+  const decoder = decoderOf(await encodingOf(path));
+  let [number, rest] = [0, ''];
+  function* parsed(lines: readonly string[]): Generator<KeyLine> {
+    for (const line of lines) {
+      number += 1;
+      if (line.trim() === '') continue;
+      const result = parseLine(line);
+      if (typeof result === 'string') throw new TextFileError(`${path}:${number}: ${result}`);
+      yield result;
+    }
+  }
+  for await (const chunk of createReadStream(path)) {
+    const lines = (rest + decoder.write(chunk as Buffer)).split('\n');
+    rest = lines.pop() ?? '';
+    yield* parsed(isTooLong(rest) ? [...lines, rest] : lines);
+  }
+  yield* parsed([rest + (decoder.end() ?? '')]);
+}
+
+const isTooLong = (line: string): boolean => line.length > FILE_LIMITS.keyLine.max;
+
+/** @returns the key, or the fault of the line */
+function parseLine(line: string): KeyLine | string {
+  if (isTooLong(line)) return statedLimit(FILE_LIMITS.keyLine);
+  let json: unknown;
+  try {
+    json = JSON.parse(line);
+  } catch {
+    return `this is not complete JSON: ${FORM}`;
+  }
+  const { data } = lineSchema.safeParse(json);
+  if (data === undefined) return FORM;
+  const { key, value, expires } = data;
+  if (isServiceKey(key)) return 'keys that begin with railkv/ belong to the services: remove the line';
+  const problem = keyProblem(key) ?? valueProblem('value', value);
+  if (problem !== undefined) return `${problem.field} ${problem.message}`;
+  return { key, value, expiresMs: expires ? Date.parse(expires) : undefined };
+}
+
+async function encodingOf(path: string): Promise<string> {
+  try {
+    if (statSync(path).isFile()) return await checkedEncoding(createReadStream(path), { path });
+  } catch (error) {
+    if (error instanceof EncodingError) throw new TextFileError(`${path}:${error.line}: ${error.message}`);
+    throw new TextFileError(`${path} cannot be read: ${whyUnreadable(error)}`);
+  }
+  throw new TextFileError(
+    `${path} is no regular file, and an import reads its file twice: save the lines first`,
+  );
+}
