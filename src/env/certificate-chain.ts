@@ -21,17 +21,21 @@ export function parseCertificates(pem: string): {
     if (block.startsWith('-----BEGIN ') && !block.includes('-----END ')) isComplete = false;
     else if (CERTIFICATE.test(block))
       try {
-        const certificate = new X509Certificate(block);
-        // OpenSSL decodes the key and the dates only when they are used.
-        const validityMs = notAfterMs(certificate) - notBeforeMs(certificate);
-        if (certificate.publicKey.type === 'public' && !Number.isNaN(validityMs))
-          certificates.push(certificate);
-        else isComplete = false;
+        certificates.push(wholeCertificate(block));
       } catch {
         isComplete = false;
       }
   }
   return { certificates, isComplete };
+}
+
+/** Reads the parts that OpenSSL decodes only when they are used, so that none fails later. @throws Error if one is malformed */
+function wholeCertificate(block: string): X509Certificate {
+  const certificate = new X509Certificate(block);
+  for (const part of ['publicKey', 'subject', 'issuer', 'subjectAltName', 'keyUsage'] as const)
+    void certificate[part];
+  if (Number.isNaN(notAfterMs(certificate) - notBeforeMs(certificate))) throw new Error('invalid validity');
+  return certificate;
 }
 
 export const certificatesOf = (pem: string): X509Certificate[] => parseCertificates(pem).certificates;
