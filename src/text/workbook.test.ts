@@ -36,7 +36,7 @@ describe('a workbook', () => {
       '<c><v>1.748</v></c>',
     ];
     expect(await rowsOf(`<row>${cells.join('')}</row>`, { strings })).toEqual([
-      [1, 'Köln Hbf', 'a & b c', '0.3', '', 'true', '2027-01-02', '1.7480'],
+      [1, 'Köln Hbf', 'a & b c', '0.3', '#N/A', 'true', '2027-01-02', '1.7480'],
     ]);
   });
 
@@ -51,6 +51,22 @@ describe('a workbook', () => {
     const format = code === '' ? '' : `<numFmts><numFmt numFmtId="${id}" formatCode="${code}"/></numFmts>`;
     const styles = `${format}<cellStyleXfs><xf numFmtId="22"/></cellStyleXfs><cellXfs><xf/><xf numFmtId="${id}"/></cellXfs>`;
     expect(await rowsOf('<row><c s="1"><v>46388</v></c></row>', { styles })).toEqual([[1, text]]);
+  });
+
+  it('reads an inline string once if its cell also has a value', async () => {
+    expect(await rowsOf('<row><c t="inlineStr"><v>A</v><is><t>A</t></is></c></row>')).toEqual([[1, 'A']]);
+  });
+
+  it('finds its parts in any case, and by relative paths', async () => {
+    const files = workbookFiles('<row><c t="s"><v>0</v></c></row>', { strings: '<si><t>A</t></si>' });
+    const list = 'xl/_rels/workbook.xml.rels';
+    const packed = zipOf({
+      ...files,
+      [list]: String(files[list]).replace('sheet.xml', '../xl/Sheet.xml'),
+      'xl/strings.xml': undefined,
+      'xl/Strings.xml': files['xl/strings.xml'],
+    });
+    expect((await workbookSheets(packed))[0]?.rows).toEqual([{ line: 1, cells: ['A'] }]);
   });
 
   it('counts dates from 1904 if it says so', async () => {
@@ -83,6 +99,12 @@ describe('a workbook is refused', () => {
     ],
   ])('with %s', async (_what, sheet, message) => {
     await expect(rowsOf(sheet, { strings: longString })).rejects.toThrow(message);
+  });
+
+  it.each(['latin1', 'utf16le'] as const)('if its XML is in %s', async (encoding) => {
+    const files = workbookFiles(rowXml('Köln'));
+    const packed = zipOf({ ...files, 'xl/sheet.xml': Buffer.from(String(files['xl/sheet.xml']), encoding) });
+    await expect(workbookSheets(packed)).rejects.toThrow('xl/sheet.xml is not UTF-8');
   });
 
   it.each([

@@ -2,7 +2,9 @@
  * Streams the cells of an .xlsx workbook (ECMA-376, part 1, section 18) through a SAX parser. It keeps only cells that have a
  * value, and ignores the ranges and counts that a workbook states, because one formatted cell can make those a billion.
  */
+import { posix } from 'node:path';
 import { SAXParser } from 'sax';
+import type { Entry } from 'yauzl';
 import { FILE_LIMITS, statedLimit } from './file-limits.js';
 import { heapFault } from './heap-guard.js';
 import { cellText, type Sheet, SheetRows } from './sheets.js';
@@ -48,8 +50,12 @@ export async function workbookSheets(bytes: Buffer): Promise<readonly Sheet[]> {
 
 class Workbook {
   #unpackedBytes = 0;
+  /** The files by their paths in lower case, because the names of parts are case-insensitive. */
+  readonly #entries: ReadonlyMap<string, Entry>;
 
-  constructor(private readonly archive: ZipArchive) {}
+  constructor(private readonly archive: ZipArchive) {
+    this.#entries = new Map(archive.entries.entries().map(([path, entry]) => [path.toLowerCase(), entry]));
+  }
 
   async sheets(): Promise<Sheet[]> {
     const parts = await this.#parts();
@@ -69,7 +75,7 @@ class Workbook {
     });
     // Some programs list these parts without writing them.
     const pathOf = (kind: string): string | undefined =>
-      parts.values().find((part) => part.kind === kind && this.archive.entries.has(part.path))?.path;
+      parts.values().find((part) => part.kind === kind && this.#entries.has(part.path))?.path;
     const strings = await this.#strings(pathOf('sharedStrings'));
     const shared = { strings, dateStyles: await this.#dateStyles(pathOf('styles')), epochMs };
     if (listed.length > new Set(listed.map(({ path }) => path)).size)
@@ -88,7 +94,7 @@ class Workbook {
     const parts = new Map<string | undefined, { kind: string; path: string }>();
     await this.#parse('xl/_rels/workbook.xml.rels', {
       open(name, { Id: id, Type: type = '', Target: target = '' }) {
-        const path = target.startsWith('/') ? target.slice(1) : `xl/${target}`;
+        const path = posix.resolve('/xl', target).slice(1).toLowerCase();
         if (name === 'Relationship') parts.set(id, { kind: type.slice(type.lastIndexOf('/') + 1), path });
       },
     });
@@ -131,7 +137,7 @@ class Workbook {
 
   async #parse(path: string, visitor: XmlVisitor): Promise<void> {
     const { workbookBytes, workbookDepth } = FILE_LIMITS;
-    const entry = this.archive.entries.get(path);
+    const entry = this.#entries.get(path);
     if (entry === undefined) throw unreadable(`it lacks ${path}`);
     this.#unpackedBytes += entry.uncompressedSize;
     if (this.#unpackedBytes > workbookBytes.max)
@@ -147,9 +153,16 @@ class Workbook {
     parser.onclosetag = (name) => visitor.close?.(localName(name));
     parser.ontext = (text) => visitor.text?.(text);
     parser.oncdata = parser.ontext;
-    const decoder = new TextDecoder();
+    const decoder = new TextDecoder('utf-8', { fatal: true });
+    const decode = (chunk: Buffer): string => {
+      try {
+        return decoder.decode(chunk, { stream: true });
+      } catch {
+        throw unreadable(`${path} is not UTF-8`);
+      }
+    };
     for await (const chunk of this.archive.read(entry)) {
-      parser.write(decoder.decode(chunk, { stream: true }));
+      parser.write(decode(chunk));
       const fault = heapFault(chunk.length >> 7);
       if (fault !== undefined) throw new TableError('BAD_CSV', 0, fault);
     }
@@ -165,6 +178,7 @@ class ValueText {
 
   open(name: string): void {
     if (name === 'rPh') this.#isPhonetic = true;
+    if (name === 'is') this.#text = ''; // Some programs write an inline string as a value too.
     this.#isValue = (name === 'v' || name === 't') && !this.#isPhonetic;
   }
 
@@ -239,8 +253,9 @@ class SheetVisitor implements XmlVisitor {
 
   #textOf(value: string): string {
     const { t: type = 'n', s: style = '0' } = this.#cell;
-    if (value === '' || type === 'e') return '';
-    if (type === 'str' || type === 'inlineStr') return cellText(unescaped(value));
+    if (value === '') return '';
+    // An error keeps its text, such as #REF!, because an empty cell could mean "every line" or "no fixed fare".
+    if (type === 'str' || type === 'inlineStr' || type === 'e') return cellText(unescaped(value));
     const { strings, dateStyles, epochMs } = this.shared;
     const number = Number(value);
     let text: string | undefined;

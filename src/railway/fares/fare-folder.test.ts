@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import iconv from 'iconv-lite';
 import { expect, it } from 'vitest';
+import { rowXml, workbookFiles, zipOf } from '../../text/testing/archives.js';
 import { loadFares } from './fare-folder.js';
 import { type Files, folderWith } from './testing/fare-fixtures.js';
 
@@ -29,6 +30,24 @@ it('reads every sheet of a workbook, and names the sheet and row of each fare', 
   ]);
   expect(positions.map(({ km }) => km)).toEqual([60, 100.125]);
   expect(notes[0]).toContain('book.xlsx[Notes]: skipped, because it has no fares');
+});
+
+/** Returns a workbook with one complete row, and one row whose last cell is a failed formula. */
+function withFailedFormula(heading: string, value: string | number): Files {
+  const failed = rowXml('A', 'D', 5, 'EUR').replace('</row>', '<c t="e"><f>X</f><v>#REF!</v></c></row>');
+  const rows = [
+    rowXml('from', 'to', 'second', 'currency', heading),
+    rowXml('A', 'C', 5, 'EUR', value),
+    failed,
+  ];
+  return { 'book.xlsx': zipOf(workbookFiles(rows.join(''))) };
+}
+
+it('does not take a failed formula for an empty cell', async () => {
+  await expect(load(withFailedFormula('first', 9))).rejects.toThrow(":3: first '#REF!' is not a number");
+  await expect(load(withFailedFormula('train', 'all'))).rejects.toThrow('train');
+  const { pairs } = await load(withFailedFormula('line', 'north'));
+  expect(pairs.find(({ to }) => to === 'D')).toMatchObject({ line: '#REF!' });
 });
 
 it('ignores hidden files and lock files without a note', async () => {

@@ -98,10 +98,12 @@ export class FareSheet {
     for (const { text } of ignored) this.notes.push(`${this.at(header)}: column '${text}' is ignored`);
     this.#checkRows(used);
     if (this.kind !== 'positions') this.#checkConditions(used);
-    // The workbook reader returns a formula that has failed as an empty cell.
+    // The workbook reader returns a formula that was saved without its value as an empty cell.
     const gap = this.separator === '' && this.rows.find(({ cells }) => fares.some((index) => !cells[index]));
     if (gap)
-      this.notes.push(`${this.at(gap)}: cells that are empty or show an error, as in this row, give no fare`);
+      this.notes.push(
+        `${this.at(gap)}: cells that are empty or have a formula without a saved value, as in this row, give no fare`,
+      );
   }
 
   at({ line }: SheetRow): string {
