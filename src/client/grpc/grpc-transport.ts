@@ -103,7 +103,8 @@ export class GrpcTransport implements ClientTransport {
       );
     this.#tls = typeof tls === 'object' ? () => tls : tls;
     this.#reloadTls();
-    this.callersVary = typeof token === 'function';
+    // A token file is renewed for one caller, like a certificate, so its watches can share a stream.
+    this.callersVary = typeof options.token === 'function';
     this.#token = typeof token === 'function' ? token : () => token;
     this.#files.start();
   }
