@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { restoreKey } from '../../src/rules/cluster/restore-record.js';
+import { until } from '../until.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
 import { projectRoot } from './project-root.js';
@@ -109,12 +110,23 @@ export class OlderFixture {
       await this.done('payments resume-sales --reason restored');
   }
 
-  /** A ready node may not have applied the end of its lines' logs yet, and a read at the level `session` does not wait for that. */
+  /**
+   * A ready node may not have applied the end of its lines' logs yet, and a read at the level `session` does not wait for that. It may
+   * also still be migrating the plain keys of 0.1 and 0.2, and refuses scans meanwhile.
+   */
   async untilLogsAreApplied(): Promise<void> {
     const client = await connect({ seeds: this.cluster.seeds, caller: 'fixture', readTimeoutMs: 60_000 });
     try {
       for (const { line } of await client.tickets.lines())
         for await (const _ of client.tickets.runs(line, { read: 'linearizable' }));
+      await until(
+        () =>
+          Array.fromAsync(client.kv.scan({ limit: 1 })).then(
+            () => true,
+            () => false,
+          ),
+        () => 'the plain keys are still being migrated',
+      );
     } finally {
       await client.close();
     }
