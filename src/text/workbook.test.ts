@@ -57,6 +57,11 @@ describe('a workbook', () => {
     expect(await rowsOf('<row><c t="inlineStr"><v>A</v><is><t>A</t></is></c></row>')).toEqual([[1, 'A']]);
   });
 
+  it('tells a formula that was never calculated from one whose result is empty', async () => {
+    const row = '<row><c t="str"><f>X</f><v></v></c><c><f>X</f><v/></c><c/></row>';
+    expect(await rowsOf(row)).toEqual([[1, '', 'formula without a saved value']]);
+  });
+
   it('finds its parts in any case, and by relative paths', async () => {
     const files = workbookFiles('<row><c t="s"><v>0</v></c></row>', { strings: '<si><t>A</t></si>' });
     const list = 'xl/_rels/workbook.xml.rels';

@@ -211,6 +211,7 @@ class SheetVisitor implements XmlVisitor {
   #cells: string[] = [];
   #column = -1;
   #cell: Attributes = {};
+  #hasFormula = false;
 
   constructor(
     private readonly shared: SharedParts,
@@ -230,8 +231,9 @@ class SheetVisitor implements XmlVisitor {
         throw unreadable(`cell ${address ?? column + 1} is out of place`, this.#line);
       this.#column = column;
       this.#cell = attributes;
+      this.#hasFormula = false;
       this.#value.take();
-    }
+    } else if (name === 'f') this.#hasFormula = true;
   }
 
   text(text: string): void {
@@ -253,8 +255,8 @@ class SheetVisitor implements XmlVisitor {
 
   #textOf(value: string): string {
     const { t: type = 'n', s: style = '0' } = this.#cell;
-    if (value === '') return '';
-    // An error keeps its text, such as #REF!, because an empty cell could mean "every line" or "no fixed fare".
+    // An error such as #REF! and a formula that was never calculated are text, because an empty cell could mean "every line".
+    if (value === '') return this.#hasFormula && type !== 'str' ? 'formula without a saved value' : '';
     if (type === 'str' || type === 'inlineStr' || type === 'e') return cellText(unescaped(value));
     const { strings, dateStyles, epochMs } = this.shared;
     const number = Number(value);
