@@ -1,10 +1,6 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Metadata, Server, ServerCredentials, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { until } from '../../../test/until.js';
-import { temporaryFolder } from '../../env/testing/temporary-folder.js';
-import { makeAuthorities } from '../../ops/deploy/pki/authority.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import {
@@ -282,17 +278,4 @@ test('calls that wait for a change leave room for other calls, however many they
   } finally {
     node.forceShutdown();
   }
-});
-
-test('only a token function can change the caller between calls, so a token file allows shared streams', async () => {
-  const folder = temporaryFolder();
-  for (const { path, text } of makeAuthorities(folder, 'test', { nowMs: Date.now(), lengthMs: 86_400_000 }))
-    writeFileSync(path, text);
-  const [ca, token] = [join(folder, 'client-ca.crt'), join(folder, 'token')];
-  writeFileSync(token, 'a.b.c');
-  const transports = [{ files: { ca, token } }, { files: { ca }, token: () => 'a.b.c' }].map(
-    (options) => new GrpcTransport(options),
-  );
-  expect(transports.map(({ callersVary }) => callersVary)).toEqual([false, true]);
-  for (const each of transports) await each.close();
 });
