@@ -105,10 +105,12 @@ describe('a stream of commands', () => {
     let answered = 1; // the first batch stays in progress
     await until(
       () => {
+        // A write that crosses the reset would end the call with its own error instead of the server's.
+        if (server.ended.length > 0) return true;
         for (const end = sent + 10; sent < end; sent += 1) stream.send(sent);
         for (; answered < batches.length; answered += 1)
           batches[answered]?.reply(answers([answered], 16_384));
-        return server.ended.length > 0;
+        return false;
       },
       () => ({ sent, answered, batches: batches.length, inFlight: server.admission.stats().inFlight }),
     );
