@@ -41,7 +41,7 @@ describe('the jobs and processes of a deployment', () => {
         ? []
         : [{ key: 'railkv-jobs/snapshot', value: new TextEncoder().encode(record) } as KvPair];
     const jobs = await findJobs(fakeClient({ kv: { scan: () => each(pairs) } }), view, {});
-    expect(jobProblems(jobs).map(({ message }) => message)).toEqual(
+    expect(jobProblems(view.nodes, jobs).map(({ message }) => message)).toEqual(
       diagnostic === undefined ? [] : [expect.stringContaining(diagnostic)],
     );
   });
@@ -72,6 +72,15 @@ describe('the jobs and processes of a deployment', () => {
       node: { ...each.node, nodeId: 'n4', joined: true as const },
     }));
     expect(startNode('n4', nodes)).toMatch(/railkv serve --data DIR$/);
+  });
+
+  it('advises kubectl in a release of the Helm chart', async () => {
+    const jobs = [{ name: 'backup', machine: 'rail-backup', sinceMs: NOW_MS }];
+    const { nodes } = await viewOf({ n1: { release: 'rail', jobs } });
+    expect(unstartedBackup(nodes)[0]?.next).toContain(
+      'kubectl logs --selector app.kubernetes.io/instance=rail,app.kubernetes.io/component=backup',
+    );
+    expect(startNode('n3', nodes)).toContain('kubectl describe pods');
   });
 
   it('advises systemctl only in a deployed cluster', async () => {

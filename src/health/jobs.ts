@@ -26,9 +26,15 @@ export function deployedOf(nodes: readonly NodeView[]): NodeStatus['deployed'] {
   return nodes.flatMap(({ status }) => status?.deployed ?? []).sort((a, b) => b.changedMs - a.changedMs)[0];
 }
 
+const selectorOf = (release: string, component: string): string =>
+  `--selector app.kubernetes.io/instance=${release},app.kubernetes.io/component=${component}`;
+
 /** Returns the advice for starting a node. On a deployed machine, `railkv serve` would run it as the wrong user. */
 export function startNode(nodeId: string, nodes: readonly NodeView[]): string {
-  if (deployedOf(nodes) !== undefined) return `run systemctl start railkv@${nodeId} on its machine`;
+  const deployed = deployedOf(nodes);
+  if (deployed?.release !== undefined)
+    return `find out why the pod of ${nodeId} does not run, with kubectl describe pods ${selectorOf(deployed.release, 'node')}`;
+  if (deployed !== undefined) return `run systemctl start railkv@${nodeId} on its machine`;
   if (nodes.some(({ node }) => node.nodeId === nodeId && node.joined))
     return `repeat the command with which ${nodeId} joined, or run railkv serve --data DIR`;
   // A stopped node cannot name its cluster file, but the nodes that were created together have the same one.
@@ -74,17 +80,22 @@ export function describeJob({ name, machine, succeededMs, ageMs }: JobView): str
   return `the ${name} job on ${machine} ${state} ${formatElapsed(ageMs)} ago`;
 }
 
-const repair = (machine: string, unit: string): string =>
-  `on ${machine}, read journalctl -u ${unit}, correct the cause, and run systemctl restart ${unit}; if it was removed from the cluster file, install the nodes' new folders`;
+function repair(nodes: readonly NodeView[], machine: string, unit: string): string {
+  const release = deployedOf(nodes)?.release;
+  if (release === undefined)
+    return `on ${machine}, read journalctl -u ${unit}, correct the cause, and run systemctl restart ${unit}; if it was removed from the cluster file, install the nodes' new folders`;
+  const selector = selectorOf(release, unit.replace('railkv-', ''));
+  return `read kubectl logs ${selector} and kubectl describe pods ${selector}, and correct the cause`;
+}
 
-export function jobProblems(jobs: readonly JobView[] = []): Problem[] {
+export function jobProblems(nodes: readonly NodeView[], jobs: readonly JobView[] = []): Problem[] {
   return jobs
     .filter(({ isOverdue }) => isOverdue)
     .map((job) => ({
       kind: 'job-overdue',
       subject: job.name,
       message: `${describeJob(job)}, so it is overdue`,
-      next: repair(job.machine, `railkv-${job.name}`),
+      next: repair(nodes, job.machine, `railkv-${job.name}`),
     }));
 }
 
@@ -93,7 +104,7 @@ export function unstartedBackup(nodes: readonly NodeView[]): Problem[] {
   const machine = deployedOf(nodes)?.jobs.find(({ name }) => name === 'backup')?.machine;
   if (machine === undefined || nodes.some(({ status }) => status?.backup !== undefined)) return [];
   const message = `the backup is deployed on ${machine}, but has never started, or was switched off`;
-  return [{ kind: 'job-overdue', subject: 'backup', message, next: repair(machine, 'railkv-backup') }];
+  return [{ kind: 'job-overdue', subject: 'backup', message, next: repair(nodes, machine, 'railkv-backup') }];
 }
 
 export function missingProcesses(nodes: readonly NodeView[], services: readonly ServiceView[]): Problem[] {
@@ -103,6 +114,6 @@ export function missingProcesses(nodes: readonly NodeView[], services: readonly 
       kind: 'service-missing',
       subject: address,
       message: `the service process at ${address} is deployed on ${machine}, but is not connected to this cluster`,
-      next: repair(machine, unit),
+      next: repair(nodes, machine, unit),
     }));
 }

@@ -130,7 +130,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
   ...withSalesStop(view, serviceProblems(view.services)),
   ...missingProcesses(view.nodes, view.services),
-  ...jobProblems(view.jobs),
+  ...jobProblems(view.nodes, view.jobs),
   ...unstartedBackup(view.nodes),
   ...view.services.flatMap((each) => serviceCredentialProblems(each, clusterTimeMs(view))),
   ...timetableProblems(view),

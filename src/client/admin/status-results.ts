@@ -264,11 +264,13 @@ export function nodeTrafficFrom(traffic: pb.NodeTrafficResponse): NodeTraffic {
 
 function deployedOf({
   changedMs,
+  release,
   jobs,
   services,
 }: pb.DeployedProcesses.$Properties): NonNullable<NodeStatus['deployed']> {
   return {
     changedMs: changedMs ?? 0,
+    ...(release && { release }),
     jobs: (jobs ?? []).map(({ name, machine, sinceMs }) => ({
       name: name ?? '',
       machine: machine ?? '',

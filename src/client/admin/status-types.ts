@@ -221,10 +221,12 @@ export interface NodeStatus {
   readonly owed: OutboxStats;
   /** The addresses of service processes whose stream to the node broke within the last day and has not been opened again. */
   readonly disconnectedServices?: readonly string[];
-  /** The jobs and service processes that the deployment runs. Absent unless `railkv deploy` has set the node up. */
+  /** The jobs and service processes that the deployment runs. Absent unless `railkv deploy` or the Helm chart has set the node up. */
   readonly deployed?: {
     /** When the list last changed, in milliseconds since the epoch. If nodes differ, the latest list is the valid one. */
     readonly changedMs: number;
+    /** The Helm release that runs the processes. Absent if systemd does. */
+    readonly release?: string;
     /** Each job, with the time of its deployment. */
     readonly jobs: readonly Readonly<Record<'name' | 'machine', string> & Record<'sinceMs', number>>[];
     /** Each service process, with its address for buyers and its systemd unit. */

@@ -12,6 +12,8 @@ export const DEPLOYED_FILE = 'deployed.json';
 
 export const deployedSchema = z.object({
   changedMs: z.int().min(0),
+  /** The Helm release, if the chart runs the processes. */
+  release: z.string().exactOptional(),
   jobs: z.array(z.object({ name: z.string(), machine: z.string(), sinceMs: z.int().min(0) })),
   services: z.array(z.object({ address: z.string(), machine: z.string(), unit: z.string() })),
 });
