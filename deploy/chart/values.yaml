@@ -55,8 +55,15 @@ backup: {}
 # States that this cluster needs no backup. A new installation is refused without one of the two.
 noBackup: false
 # Archives departed runs to two existing claims on different disks: { claim: NAME, copyClaim: NAME, keep: 35d, schedule: '30 1 * * *' }.
-# singleCopy: true replaces copyClaim.
+# singleCopy: true replaces copyClaim. A schedule that is not daily needs `every`, such as 7d, after which `railkv status` expects the next run.
 archive: {}
+
+# Fills the new volumes of an installation from a backup (docs/kubernetes.md#restoring). It never changes a volume that has data.
+#   { backup: true } restores the newest point of `backup`. `to` with a time or `point` with a number chooses an earlier one, and `from`
+#   names the saved cluster's id. skipErasures: true keeps the buyers who were erased after the point.
+#   { snapshot: { claim: NAME, folder: PATH } } restores a snapshot from an existing claim.
+# The restore needs temporary space on its machine, or on a volume of its own if you set scratchSize, such as 100Gi.
+restore: {}
 
 # A bank that takes no real money.
 sandboxBank:

@@ -204,7 +204,7 @@ export const DEPLOYMENT_FORMAT = 1;
 /**
  * The formats of the Secret in which the Helm chart records its nodes. A record keeps the format with which it was created.
  * - 1: the initial format.
- * - 2: the files of the initial data are compressed with gzip.
+ * - 2: the files of the initial data are compressed with gzip, and a record can describe a restore.
  */
 export const FIRST_NODE_RECORD_FORMAT = 1;
 export const NODE_RECORD_FORMAT = 2;

@@ -13,7 +13,12 @@ import { type Books, faultsOf } from '../hosts/checker.js';
 import { seenOf } from '../rig/load/buyer.js';
 import { askGateway } from '../rig/load/gateway.js';
 
-export type BuyersCommand = { do: 'start'; token: string } | { do: 'stop' } | { do: 'audit'; secret: string };
+export type BuyersCommand =
+  | { do: 'start'; token: string }
+  | { do: 'stop' }
+  | { do: 'audit'; secret: string }
+  /** Adds the record of the buyers of a lost cluster, and returns the whole record. */
+  | { do: 'remember'; seen: Books['seen'] };
 
 export interface Round {
   orders: number;
@@ -95,7 +100,9 @@ let stop: (() => Promise<Round>) | undefined;
 for await (const line of createInterface({ input: process.stdin })) {
   const command = JSON.parse(line) as BuyersCommand;
   if (command.do === 'start') stop = await start(command.token);
-  if (command.do === 'audit') console.log(JSON.stringify(await audit(command.secret)));
+  if (command.do === 'remember') seen.push(...command.seen);
+  if (command.do === 'remember') console.log(JSON.stringify(seen));
+  else if (command.do === 'audit') console.log(JSON.stringify(await audit(command.secret)));
   else console.log(JSON.stringify(command.do === 'stop' ? await stop?.() : 'started'));
 }
 process.exit(0);

@@ -72,6 +72,15 @@ app.kubernetes.io/component: {{ last . }}
 {{- $_ = set $release "noBackup" (.Values.noBackup | default false) }}
 {{- $_ = set $release "ipv6" (.Values.ipv6 | default false) }}
 {{- $_ = set $release "checksRestart" false }}
+{{- with .Values.restore }}
+  {{- $restore := pick . "from" "to" "point" "skipErasures" }}
+  {{- if eq (empty .backup) (empty .snapshot) }}{{ fail "restore needs either restore.backup=true or restore.snapshot.claim" }}{{ end }}
+  {{- if and .backup (not $.Values.backup) }}{{ fail "restore.backup reads the backup that the value backup names: set backup.to or backup.claim" }}{{ end }}
+  {{- if and .to .point }}{{ fail "restore.to contradicts restore.point: set only one of them" }}{{ end }}
+  {{- if and .snapshot (or .to .point .skipErasures) }}{{ fail "a snapshot has only one point: remove restore.to, restore.point and restore.skipErasures" }}{{ end }}
+  {{- with .snapshot }}{{ $_ := set $restore "snapshot" (clean (print "/var/backups/railkv/snapshots/" (.folder | default ""))) }}{{ end }}
+  {{- $_ := set $release "restore" $restore }}
+{{- end }}
 {{- set $release "file" (include "railkv.clusterFile" . | fromJson) | toJson }}
 {{- end }}
 
@@ -85,12 +94,16 @@ app.kubernetes.io/component: {{ last . }}
 - { apiGroups: [''], resources: [secrets], resourceNames: {{ toJson $secrets }}, verbs: [get, update] }
 {{- end }}
 
-{{/* The template of a Job's pod. It takes a dict with the root context as `root`, the `step` of railkv kubernetes, the `account` and the `release`. */}}
+{{/* The template of a Job's pod. It takes a dict with the root context as `root`, the `step` of railkv kubernetes, the `account` and the `release`.
+The restore also passes its `component`, an `affinity`, and `volumes`, which maps mount points to sources. */}}
 {{- define "railkv.jobPod" -}}
 {{- $root := .root -}}
 metadata:
-  labels: {{- include "railkv.labels" (list $root "hook") | nindent 4 }}
+  labels: {{- include "railkv.labels" (list $root (.component | default "hook")) | nindent 4 }}
 spec:
+  {{- with .affinity }}
+  affinity: {{ toJson . }}
+  {{- end }}
   {{- include "railkv.pod" $root | nindent 2 }}
   {{- include "railkv.placement" $root | nindent 2 }}
   serviceAccountName: {{ .account }}
@@ -109,7 +122,13 @@ spec:
         {{- if $root.Values.secretFiles }}
         - { name: secrets, mountPath: /secrets, readOnly: true }
         {{- end }}
+        {{- range $path, $source := .volumes }}
+        - { name: {{ base $path }}, mountPath: {{ $path }}, readOnly: {{ hasKey $source "persistentVolumeClaim" }} }
+        {{- end }}
   volumes:
+    {{- range $path, $source := .volumes }}
+    - {{ merge (dict "name" (base $path)) $source | toJson }}
+    {{- end }}
     # The CAs' keys stay in memory.
     - { name: tmp, emptyDir: { medium: Memory } }
     {{- with $root.Values.files }}

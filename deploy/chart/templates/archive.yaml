@@ -6,7 +6,8 @@
 {{- $copy = list "--copy" "/var/backups/railkv/archive-copy" }}
 {{- end }}
 {{- $args := concat (list "archive" "archive" "/var/backups/railkv/archive" "--keep" (.keep | default "35d")) $copy }}
-{{- $process := dict "root" $ "name" "archive" "args" $args "resources" $.Values.others.resources "claims" $claims "restartPolicy" "Never" "env" (dict "RAILKV_JOB" "archive") }}
+{{- $env := dict "RAILKV_JOB" "archive" "RAILKV_JOB_EVERY" (.every | default "1d") }}
+{{- $process := dict "root" $ "name" "archive" "args" $args "resources" $.Values.others.resources "claims" $claims "restartPolicy" "Never" "env" $env }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -38,6 +38,8 @@ export interface RestoreValues {
   readonly data?: string;
   /** Whether the nodes must use TLS although the cluster file has no security section. */
   readonly secure?: boolean;
+  /** The new cluster's id and the time of the restore. With the same ones, a repeated restore creates the same replicas. */
+  readonly repeatable?: { readonly clusterId: string; readonly restoredMs: number };
 }
 
 export interface Restored
@@ -52,6 +54,9 @@ export interface Restored
   readonly groups: number;
   readonly nodes: readonly { readonly id: string; readonly directory: string; readonly groups: number }[];
 }
+
+export const newClusterId = ({ cluster }: Restored['config']): string =>
+  `${cluster.name}-${randomBytes(4).toString('hex')}`;
 
 /** Returns where a restore creates its nodes. @throws CommandFailed ALREADY_EXISTS unless their directories are empty or half restored */
 export async function restorePlace(
@@ -104,7 +109,7 @@ export async function restoreSnapshot(
   const directoryOf = (node: string): string => join(data, node);
   const usesTls = restoresWithTls(readManifest(directory), config, values);
   const snapshot = await verifyDirectory(job, directory);
-  const clusterId = `${config.cluster.name}-${randomBytes(4).toString('hex')}`;
+  const { clusterId = newClusterId(config), restoredMs = job.nowMs() } = values.repeatable ?? {};
   const ofNode = (nodeId: string) =>
     nodeConfig({
       config,
@@ -118,7 +123,7 @@ export async function restoreSnapshot(
     ofNode(config.nodes[0]?.id ?? ''),
     snapshot.metas,
     snapshot.placementRows,
-    restoredPoint(snapshot, job.nowMs()),
+    restoredPoint(snapshot, restoredMs),
   );
   mkdirSync(data, { recursive: true });
   await markInitialising(data, 'restore', nodes);

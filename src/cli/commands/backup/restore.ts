@@ -59,11 +59,14 @@ export function addRestore(backup: Command, cli: Cli) {
     ],
     RESTORE_NOTES,
   );
-  command.action((values) => cli.run(command, 'reads', (invocation) => restore(invocation, values)));
+  command.action((values) => cli.run(command, 'reads', (invocation) => restoreBackup(invocation, values)));
   return command;
 }
 
-async function restore(invocation: Invocation, values: OptionsOf<typeof addRestore>): Promise<Result> {
+export async function restoreBackup(
+  invocation: Invocation,
+  values: OptionsOf<typeof addRestore>,
+): Promise<Result> {
   const wanted = {
     number: values.point === undefined ? undefined : parseCount(values.point, '--point', 1, 10 ** 12),
     beforeMs: values.to === undefined ? undefined : parseExactTime(values.to, '--to'),

@@ -25,6 +25,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { outputOption } from '../../options.js';
 import { validityOf } from '../cert/cert-options.js';
 import { checkContents } from './deploy.js';
+import { restoreRelease } from './kubernetes-restore.js';
 
 const NOTES =
   'The Helm chart in deploy/chart runs this command in its pods. To operate a cluster on Kubernetes, follow docs/kubernetes.md.';
@@ -55,6 +56,8 @@ export function addKubernetes(parent: Command, cli: Cli): void {
       return { human: changed ? 'the sales mode is now paid\n' : 'nothing to do\n', json: { changed } };
     }),
   );
+  const restore = step('restore', 'Restore a backup or a snapshot, and serve its data to the new volumes.');
+  restore.action(() => cli.run(restore, 'changes', restoreRelease));
   const volume = step('volume', "Give a node's volume its data, and print the node's id.", ' railkv 0')
     .argument('<release>', 'the name of the release')
     .argument('<pod>', "the number of the node's pod");

@@ -123,22 +123,13 @@ export async function restore(
   values: RestoreValues,
 ): Promise<Result & { readonly restored: Restored }> {
   const restored = await restoreSnapshot(jobOf(invocation), directory, values);
-  const { config, data, clusterId, manifest, recoveryEpoch, groups, nodes, defaults, weakened } = restored;
-  const { stopsSales } = restored;
-  const erasures = manifest.pendingErasures?.length ?? 0;
+  const { config, data, clusterId, manifest, recoveryEpoch, groups, stopsSales, defaults, weakened } =
+    restored;
   const steps = remainingSteps(restored);
   return {
     restored,
     human: [
-      `${invocation.colours.green('restored')} ${plural(groups, 'group')} of cluster ${manifest.clusterId}, saved at ${manifest.savedAt}, as cluster ${clusterId}\n`,
-      ...nodes.map((node) => `  ${node.id}  ${node.directory}  ${plural(node.groups, 'group')}\n`),
-      `new groups get ${describeNumbers(defaults)}\n`,
-      ...describeWeakened(weakened).map((line) => `${invocation.colours.yellow('weakened')} ${line}\n`),
-      'audited: every replica matches the snapshot\n',
-      stopsSales ? 'nothing is sold until step 7, because the buyers of lost sales still hold tickets\n' : '',
-      erasures > 0
-        ? `the payment service repeats ${plural(erasures, 'later erasure')} after the reconciliation\n`
-        : '',
+      describeRestored(invocation, restored),
       'the remaining steps (docs/backup.md#restoring):\n',
       ...steps.map(([number, step]) => `  ${number}. ${step}\n`),
     ].join(''),
@@ -162,6 +153,22 @@ export async function restore(
       steps: steps.map(([, step]) => step),
     },
   };
+}
+
+export function describeRestored({ colours }: Invocation, restored: Restored): string {
+  const { clusterId, manifest, groups, nodes, stopsSales, defaults, weakened } = restored;
+  const erasures = manifest.pendingErasures?.length ?? 0;
+  return [
+    `${colours.green('restored')} ${plural(groups, 'group')} of cluster ${manifest.clusterId}, saved at ${manifest.savedAt}, as cluster ${clusterId}\n`,
+    ...nodes.map((node) => `  ${node.id}  ${node.directory}  ${plural(node.groups, 'group')}\n`),
+    `new groups get ${describeNumbers(defaults)}\n`,
+    ...describeWeakened(weakened).map((line) => `${colours.yellow('weakened')} ${line}\n`),
+    'audited: every replica matches the snapshot\n',
+    stopsSales ? 'nothing is sold until step 7, because the buyers of lost sales still hold tickets\n' : '',
+    erasures > 0
+      ? `the payment service repeats ${plural(erasures, 'later erasure')} after the reconciliation\n`
+      : '',
+  ].join('');
 }
 
 const describeNumbers = ({ voters, ackQuorum }: Restored['defaults']): string =>

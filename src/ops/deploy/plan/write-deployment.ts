@@ -44,6 +44,9 @@ import { isGenerated, sourceFilesOf } from './source-files.js';
 /** The settings of the keys that must stay the same after the first sale. */
 const LASTING_SETTINGS = ['services.passengerKeyFrom', 'services.barcodeKeyFrom', 'web.nameKey'];
 
+/** The advice for a restore that lacks those keys. The Helm chart replaces it, because it keeps that folder in a Secret. */
+export const INTO_SAVED_FOLDER = "restore into the saved cluster's folder with --out";
+
 export interface DeployOptions {
   readonly file: string;
   readonly output: string;
@@ -196,7 +199,7 @@ function checkRestoredKeys(
   if (missing !== undefined)
     throw new UsageError(
       `the restored orders need the key that the saved cluster had as ${missing.key.join('.')}, and ${missing.path} does not exist`,
-      "restore into the saved cluster's folder with --out, or name the key in the cluster file; if that cluster had none, create one with openssl rand -hex 32",
+      `${INTO_SAVED_FOLDER}, or name the key in the cluster file; if that cluster had none, create one with openssl rand -hex 32`,
     );
 }
 

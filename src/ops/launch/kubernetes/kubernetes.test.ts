@@ -3,81 +3,12 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { projectRoot } from '../../../../test/cluster/project-root.js';
-import type { RailkvClient } from '../../../client/index.js';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
-import type { Kubernetes, Secret } from './api.js';
 import { readNodeRecord, updateNodeRecord } from './node-record.js';
-import { checkBackup, prepareRelease, type ReleaseParts, renewRelease } from './prepare-release.js';
-import { prepareVolume } from './prepare-volume.js';
-import type { Release } from './release.js';
+import { checkBackup, renewRelease } from './prepare-release.js';
+import { Namespace } from './testing/namespace.js';
 
 const reason = (code: string) => expect.objectContaining({ reason: code });
-
-class Namespace {
-  readonly secrets = new Map<string, Secret>();
-  readonly decommissioned: string[] = [];
-  readonly joined: string[] = [];
-  readonly forcedOut: string[] = [];
-  terminating: string[] = [];
-  ready = ['rail-0', 'rail-1', 'rail-2'];
-  /** The number of writes that succeed before the writer dies. */
-  writesLeft = Number.POSITIVE_INFINITY;
-
-  readonly api: Kubernetes = {
-    secret: async (name) => this.secrets.get(name),
-    writeSecret: async (name, files, version) => {
-      if (this.writesLeft-- <= 0) throw new Error('killed');
-      if (this.secrets.get(name)?.version !== version) return false;
-      this.secrets.set(name, { files, version: `${version}+` });
-      return true;
-    },
-    annotations: async () => ({ 'railkv/pod-template': 'first' }),
-    pods: async () => [
-      ...this.terminating.map((name) => ({ name, isReady: false, terminatingUid: 'uid' })),
-      ...this.ready.map((name) => ({ name, isReady: true })),
-    ],
-    forceOut: async (pod) => void this.forcedOut.push(pod),
-    claims: async () => [],
-  };
-
-  revise(changes: Partial<Release> = {}, job: (parts: ReleaseParts) => Promise<unknown> = prepareRelease) {
-    const operations = {
-      decommission: async (id: string) => void this.decommissioned.push(id),
-      nodes: async () => ({ nodes: ['n1', 'n2', 'n3'].map((nodeId) => ({ node: { nodeId } })) }),
-    };
-    return job({
-      api: this.api,
-      release: {
-        ...{ name: 'rail', domain: 'rail.test', count: 3, lost: [], template: 'first' },
-        ...{
-          checksRestart: true,
-          renews: false,
-          noBackup: false,
-          ipv6: false,
-          file: { cluster: { name: 'rail' }, deploy: {} },
-          ...changes,
-        },
-      },
-      work: temporaryFolder(),
-      launcher: {
-        connect: async () => ({ operations, close() {} }) as unknown as RailkvClient,
-        terminal: { env: {}, err() {}, pause: async () => {} },
-      },
-      deploy: {
-        packageRoot: projectRoot,
-        version: '0.9.0',
-        validity: { nowMs: Date.now(), lengthMs: 365 * 86_400_000 },
-        checkContents: async () => {},
-      },
-    });
-  }
-
-  start(pod: number, data = temporaryFolder()): Promise<string> {
-    const join = async (id: string): Promise<void> => void this.joined.push(id);
-    return prepareVolume({ api: this.api, release: 'rail', pod, data, isConfigured: () => true, join });
-  }
-}
 
 async function installed(): Promise<Namespace> {
   const space = new Namespace();
@@ -159,6 +90,15 @@ describe('a revision of the release', () => {
     await space.revise({ file: { backup: {} } }, checkBackup);
     await space.revise();
     await space.revise({}, checkBackup);
+  });
+
+  it('tells the nodes which jobs it runs, so that status misses one that never starts', async () => {
+    const space = new Namespace();
+    await space.revise({ file: { cluster: { name: 'rail' }, deploy: { archive: { host: 'archive' } } } });
+    expect(JSON.parse(String(space.secrets.get('rail-node')?.files['node-0__deployed.json']))).toMatchObject({
+      release: 'rail',
+      jobs: [{ name: 'archive', machine: 'rail-archive' }],
+    });
   });
 
   it('renews its certificates, but not over the Secrets of another revision', async () => {

@@ -20,6 +20,22 @@ const node = z.object({
   /** The files of the initial data directory in base64, or the token with which the node joins. They are deleted after their use. */
   initial: z.record(z.string(), z.string()).optional(),
   token: z.string().optional(),
+  /** Set until the volume has fetched the node's data from the restore's Job. */
+  restores: z.literal(true).optional(),
+});
+
+const restore = z.object({
+  /** The digest of the values that asked for the restore. */
+  request: z.string(),
+  /** The cluster file and the time with which every attempt creates the data directories. */
+  clusterFile: z.string(),
+  restoredMs: z.number(),
+  /** Set once the Job serves the data: its source, the digest of its contents, and the key of the connection. */
+  prepared: z
+    .object({ from: z.string(), point: z.int().optional(), digest: z.string(), key: z.string() })
+    .optional(),
+  /** The error with which the last attempt has failed. */
+  fault: z.string().optional(),
 });
 
 const shape = z.object({
@@ -33,10 +49,19 @@ const shape = z.object({
   formerIds: z.array(z.string()),
   /** The nodes, by the number of their pod. */
   nodes: z.array(node),
+  /** Present if a restore has created the cluster. */
+  restore: restore.optional(),
 });
 
 export type NodeRecord = z.infer<typeof shape>;
 export type RecordedNode = z.infer<typeof node>;
+export type RecordedRestore = z.infer<typeof restore>;
+
+export const hasUsedVolume = ({ nodes }: NodeRecord): boolean =>
+  nodes.some(({ volume }) => volume !== undefined);
+
+/** Whether a volume needs this file of a new data directory. A node creates its reserve of 64 MiB again at its first start. */
+export const isInitialFile = (path: string): boolean => path !== 'reserve';
 
 export const recordName = (release: string): string => `${release}-record`;
 

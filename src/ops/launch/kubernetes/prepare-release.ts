@@ -2,7 +2,7 @@
  * Runs `railkv deploy` for the Helm chart, in the Job that precedes every installation, upgrade and rollback. The authority folder is
  * kept in one Secret, and the folders of the machines in one Secret for each kind of pod. Helm owns none of them, so it never deletes one.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { stringify } from 'yaml';
@@ -11,30 +11,38 @@ import { salesToWire } from '../../../proto/placement-names.js';
 import { NODE_RECORD_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { filesIn } from '../../deploy/folder-files.js';
 import { initialDataOf } from '../../deploy/machine-manifest.js';
 import { makeToken } from '../../deploy/pki/authority.js';
-import { FIRST_START_MS } from '../../deploy/plan/first-start.js';
+import { type CreateData, FIRST_START_MS } from '../../deploy/plan/first-start.js';
 import { readRecord } from '../../deploy/plan/record.js';
 import {
   type DeployOptions,
   type DeployReport,
+  INTO_SAVED_FOLDER,
   writeDeployment,
 } from '../../deploy/plan/write-deployment.js';
 import type { Launcher } from '../launcher.js';
 import type { Kubernetes, SecretFiles } from './api.js';
 import { freshId, planNodes } from './node-changes.js';
 import {
+  hasUsedVolume,
+  isInitialFile,
   missingRecord,
   type NodeRecord,
   type RecordedNode,
+  type RecordedRestore,
   readNodeRecord,
   updateNodeRecord,
 } from './node-record.js';
+import { folderAt, secretsOfPods } from './pod-secrets.js';
 import { digestOf, nodeEntry, nodeSelector, type Release } from './release.js';
-
-/** A node creates this file of 64 MiB again at its first start, and a Secret holds only 1 MiB. */
-const RESERVE = 'reserve';
+import {
+  addFormerCluster,
+  beginsRestore,
+  continuedRestore,
+  deferRestore,
+  requestOf,
+} from './restore-request.js';
 
 export interface ReleaseParts {
   readonly api: Kubernetes;
@@ -61,7 +69,8 @@ export async function renewRelease(parts: ReleaseParts): Promise<DeployReport> {
   const { api, release } = parts;
   const record = await readNodeRecord(api, release.name);
   if (record === undefined) throw missingRecord(release.name);
-  if (record.revision === digestOf(release)) return await prepareRelease(parts);
+  if (record.revision === digestOf(release))
+    return await prepareRelease({ ...parts, release: { ...release, restore: undefined } });
   throw new CommandFailed(
     'NODE_STATE_CONFLICT',
     `the Secrets of ${release.name} belong to another revision, whose upgrade is running or has failed. Nothing was renewed.`,
@@ -70,71 +79,21 @@ export async function renewRelease(parts: ReleaseParts): Promise<DeployReport> {
 }
 
 export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport> {
-  const { api, release, work, deploy } = parts;
-  const output = join(work, 'site');
+  const { api, release, work } = parts;
   const { authority, version } = await loadAuthority(parts);
-  const record = await existingRecord(parts, readRecord(authority)?.clusterId);
+  const isRestore = await beginsRestore(api, release);
+  if (isRestore) addFormerCluster(authority, release);
+  const record = isRestore ? undefined : await existingRecord(parts, readRecord(authority)?.clusterId);
   const ids = await withCluster(parts, record, async (connect) =>
     record === undefined
       ? Array.from({ length: release.count }, (_, pod) => freshId(pod, []))
       : await planNodes({ api, release, connect, pause: (ms) => parts.launcher.terminal.pause(ms) }, record),
   );
-  const file = join(work, 'values.yaml');
-  // `checkBackup` refuses a missing backup in the chart's own terms.
-  const processes = { ...Object(release.file['deploy']), noBackup: !hasBackup(release) };
-  writeFileSync(
-    file,
-    stringify({
-      ...release.file,
-      deploy: processes,
-      nodes: ids.map((id, pod) => nodeEntry(release, id, pod)),
-    }),
-  );
-  const report = await writeDeployment({
-    ...deploy,
-    ...{
-      file,
-      output,
-      renewsAll: release.renews,
-      acceptedSecrets: [],
-      withProgram: false,
-      isDryRun: false,
-      sharesFiles: true,
-    },
-    confirmReplacing: async () => {},
-  }).catch((error: unknown) => {
-    if (!(error instanceof UsageError)) throw error;
-    // The file exists only in this Job.
-    throw new UsageError(
-      error.message.replaceAll(file, 'config'),
-      error.next.replaceAll(file, "the chart's values"),
-    );
-  });
+  const { report, begun } = await deployInto(parts, ids, isRestore);
   const { clusterId, bootstrap } = readRecord(authority)!;
-
   const firstStartOf = (id: string, pod: number): RecordedNode => {
-    if (record !== undefined)
-      return {
-        id,
-        joins: true,
-        token: makeToken(authority, `join-${id}`, 'operator', {
-          ...deploy.validity,
-          lengthMs: FIRST_START_MS,
-        }),
-      };
-    const files = Object.entries(
-      folderAt(
-        join(output, `machines/node-${pod}`, initialDataOf(clusterId, id)),
-        (path) => path !== RESERVE,
-      ),
-    );
-    return {
-      id,
-      joins: false,
-      initial: Object.fromEntries(
-        files.map(([path, content]) => [path, gzipSync(content).toString('base64')]),
-      ),
-    };
+    if (record !== undefined) return joiningNode(parts, id);
+    return isRestore ? { id, joins: false, restores: true } : initialNode(parts, clusterId, id, pod);
   };
   // The record comes first. If the Job dies after it, no pod has the files with which it could use a new id.
   await updateNodeRecord(api, release.name, (now) => {
@@ -149,10 +108,12 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
       ...before.nodes.map(({ id }) => id).filter((id) => !ids.includes(id)),
     ];
     const format = record?.format ?? NODE_RECORD_FORMAT;
-    return { format, clusterId, revision: digestOf(release), isPaid: before.isPaid, formerIds, nodes };
+    const restore = record ? continuedRestore(release, now) : begun;
+    const { isPaid } = before;
+    return { format, clusterId, revision: digestOf(release), isPaid, formerIds, nodes, restore };
   });
   await write(api, `${release.name}-authority`, folderAt(authority), version);
-  for (const [kind, files] of secretsOfPods(report, output))
+  for (const [kind, files] of secretsOfPods(release.name, report, join(work, 'site')))
     await write(
       api,
       `${release.name}-${kind}`,
@@ -160,6 +121,62 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
       (await api.secret(`${release.name}-${kind}`))?.version,
     );
   return report;
+}
+
+/** Runs `railkv deploy` in the work folder. `begun` describes the restore that it has left to the restore's Job. */
+async function deployInto(
+  { release, work, deploy }: ReleaseParts,
+  ids: readonly string[],
+  isRestore: boolean,
+): Promise<{ report: DeployReport; begun: RecordedRestore | undefined }> {
+  const file = join(work, 'values.yaml');
+  // `checkBackup` refuses a missing backup in the chart's own terms.
+  const processes = { ...Object(release.file['deploy']), noBackup: !hasBackup(release) };
+  const nodes = ids.map((id, pod) => nodeEntry(release, id, pod));
+  writeFileSync(file, stringify({ ...release.file, deploy: processes, nodes }));
+  let begun: RecordedRestore | undefined;
+  const restore: CreateData = async (path) => {
+    const { clusterId, clusterFile } = deferRestore(path);
+    begun = { request: requestOf(release), clusterFile, restoredMs: deploy.validity.nowMs };
+    return clusterId;
+  };
+  const report = await writeDeployment({
+    ...deploy,
+    file,
+    output: join(work, 'site'),
+    renewsAll: release.renews,
+    acceptedSecrets: [],
+    withProgram: false,
+    isDryRun: false,
+    sharesFiles: true,
+    restore: isRestore ? restore : undefined,
+    confirmReplacing: async () => {},
+  }).catch((error: unknown) => {
+    if (!(error instanceof UsageError)) throw error;
+    // The file and the folder exist only in this Job.
+    throw new UsageError(
+      error.message.replaceAll(file, 'config').replaceAll(join(work, 'site/'), `${release.name}-`),
+      error.next
+        .replaceAll(file, "the chart's values")
+        .replace(INTO_SAVED_FOLDER, `create the saved cluster's Secret ${release.name}-authority first`),
+    );
+  });
+  return { report, begun };
+}
+
+function joiningNode({ work, deploy }: ReleaseParts, id: string): RecordedNode {
+  const validity = { ...deploy.validity, lengthMs: FIRST_START_MS };
+  const token = makeToken(join(work, 'site/authority'), `join-${id}`, 'operator', validity);
+  return { id, joins: true, token };
+}
+
+function initialNode({ work }: ReleaseParts, clusterId: string, id: string, pod: number): RecordedNode {
+  const files = folderAt(
+    join(work, `site/machines/node-${pod}`, initialDataOf(clusterId, id)),
+    isInitialFile,
+  );
+  const initial = Object.entries(files).map(([path, bytes]) => [path, gzipSync(bytes).toString('base64')]);
+  return { id, joins: false, initial: Object.fromEntries(initial) };
 }
 
 /** Sets the sales mode `paid` once, for a cluster that was created before it had services. @returns whether it did */
@@ -211,7 +228,7 @@ async function existingRecord(
     );
   }
   const claims = await api.claims(nodeSelector(release));
-  if (claims.length === 0 && !record?.nodes.some(({ volume }) => volume !== undefined)) return undefined;
+  if (claims.length === 0 && !(record && hasUsedVolume(record))) return undefined;
   throw new CommandFailed(
     'NOT_FOUND',
     `${name} has had nodes, but the Secret ${name}-authority lacks their cluster's keys. No new cluster was created.`,
@@ -241,35 +258,6 @@ async function withCluster<T>(
   } finally {
     await client?.close();
   }
-}
-
-const folderAt = (folder: string, isWanted = (_path: string): boolean => true): Record<string, Buffer> =>
-  Object.fromEntries(
-    filesIn(folder)
-      .filter(isWanted)
-      .map((path) => [path, readFileSync(join(folder, path))]),
-  );
-
-/**
- * Returns the files of each kind of pod. A key is the machine's name and the file's path, with `__` for each slash, which
- * deploy/pod.sh reverses. deployed.json is left out, because it makes `railkv status` advise systemd's commands.
- */
-function secretsOfPods({ machines }: DeployReport, output: string): Map<string, SecretFiles> {
-  const signing = folderAt(join(output, 'authority'), (path) => /^(token\.|withdrawn\.txt)/.test(path));
-  const admin = folderAt(join(output, 'operator'), (path) => path !== 'env');
-  for (const [name, content] of Object.entries(signing)) admin[`certs/${name}`] = content;
-  const folders = machines.map(
-    ({ name, folder }) => [name, folderAt(join(folder, 'etc'), (path) => path !== 'deployed.json')] as const,
-  );
-  const secrets = new Map<string, Record<string, Buffer>>();
-  for (const [machine, files] of [...folders, ['admin', admin] as const]) {
-    const kind = machine.replace(/-\d+$/, '');
-    const secret = secrets.get(kind) ?? {};
-    for (const [path, content] of Object.entries(files))
-      secret[`${machine}/${path}`.replaceAll('/', '__')] = content;
-    secrets.set(kind, secret);
-  }
-  return secrets;
 }
 
 async function write(

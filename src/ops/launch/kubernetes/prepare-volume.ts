@@ -14,7 +14,14 @@ import { readIfThere, writeDurably } from '../../../server/main/durable-file.js'
 import { CommandFailed } from '../../../text/command-failed.js';
 import { clusterIn, placeDirectory } from '../../deploy/install/node-data.js';
 import type { Kubernetes } from './api.js';
-import { missingRecord, type RecordedNode, readNodeRecord, updateNodeRecord } from './node-record.js';
+import {
+  missingRecord,
+  type NodeRecord,
+  type RecordedNode,
+  readNodeRecord,
+  updateNodeRecord,
+} from './node-record.js';
+import { fetchDirectory, RESTORE_PORT } from './restore-transfer.js';
 
 export interface VolumeOptions {
   readonly api: Kubernetes;
@@ -25,6 +32,8 @@ export interface VolumeOptions {
   /** Whether the pod's cluster file lists the node. A changed Secret takes about a minute to reach a pod. */
   readonly isConfigured: (id: string) => boolean;
   readonly join: (id: string, token: string) => Promise<void>;
+  /** The address of the restore's Job, which is by default its Service. */
+  readonly restoreAt?: { readonly host: string; readonly port: number };
 }
 
 /** @returns the node's id  @throws CommandFailed if the node must not start yet */
@@ -45,14 +54,13 @@ export async function prepareVolume(options: VolumeOptions): Promise<string> {
     throw new CommandFailed('NOT_FOUND', `the files of ${id} have not reached this pod yet`, {
       next: 'wait for about a minute',
     });
-  const update = async (change: (node: RecordedNode) => RecordedNode): Promise<RecordedNode> => {
-    const { nodes } = await updateNodeRecord(api, release, (now) => {
+  const update = (change: (node: RecordedNode, now: NodeRecord) => RecordedNode): Promise<NodeRecord> =>
+    updateNodeRecord(api, release, (now) => {
       if (now === undefined) throw missingRecord(release);
-      if (now.nodes[pod]?.id !== id) throw new CommandFailed('NODE_REMOVED', `${id} has just been replaced`);
-      return { ...now, nodes: now.nodes.map((node, at) => (at === pod ? change(node) : node)) };
+      if (now.clusterId !== record.clusterId || now.nodes[pod]?.id !== id)
+        throw new CommandFailed('NODE_REMOVED', `${id} has just been replaced`);
+      return { ...now, nodes: now.nodes.map((node, at) => (at === pod ? change(node, now) : node)) };
     });
-    return nodes[pod]!;
-  };
 
   const directory = join(data, id);
   const present = await clusterIn(directory);
@@ -66,13 +74,22 @@ export async function prepareVolume(options: VolumeOptions): Promise<string> {
     );
   const volume = nameOfVolume(data);
   if (present === undefined) {
-    const node = await update((each) => {
-      if ((each.volume ?? volume) !== volume || (each.initial ?? each.token) === undefined)
+    const { nodes, restore } = await update((each, now) => {
+      if ((each.volume ?? volume) !== volume || (each.initial ?? each.token ?? each.restores) === undefined)
         throw lostVolume(id, release);
+      if (each.restores && now.restore?.prepared === undefined) throw unpreparedRestore(release, now);
       return { ...each, volume };
     });
-    if (node.token !== undefined) await options.join(id, node.token);
-    else await installFiles(directory, node.initial ?? {}, record.format > FIRST_NODE_RECORD_FORMAT);
+    const { token, initial = {}, restores } = nodes[pod]!;
+    const { restoreAt = { host: `${release}-restore`, port: RESTORE_PORT } } = options;
+    if (token !== undefined) await options.join(id, token);
+    else {
+      const partial = `${directory}.partial`;
+      rmSync(partial, { recursive: true, force: true });
+      if (restores) await fetchDirectory({ ...restoreAt, key: restore!.prepared!.key }, id, partial);
+      else writeFiles(partial, initial, record.format > FIRST_NODE_RECORD_FORMAT);
+      await placeDirectory(partial, directory);
+    }
   }
   await update(({ joins }) => ({ id, joins, volume }));
   return id;
@@ -84,19 +101,19 @@ function nameOfVolume(data: string): string {
   return readIfThere(path) ?? '';
 }
 
-async function installFiles(
-  directory: string,
-  files: Readonly<Record<string, string>>,
-  isCompressed: boolean,
-): Promise<void> {
-  const partial = `${directory}.partial`;
-  rmSync(partial, { recursive: true, force: true });
+function writeFiles(folder: string, files: Readonly<Record<string, string>>, isCompressed: boolean): void {
   for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(partial, name)), { recursive: true, mode: 0o700 });
+    mkdirSync(dirname(join(folder, name)), { recursive: true, mode: 0o700 });
     const bytes = Buffer.from(content, 'base64');
-    writeFileSync(join(partial, name), isCompressed ? gunzipSync(bytes) : bytes, { mode: 0o600 });
+    writeFileSync(join(folder, name), isCompressed ? gunzipSync(bytes) : bytes, { mode: 0o600 });
   }
-  await placeDirectory(partial, directory);
+}
+
+function unpreparedRestore(release: string, { restore }: NodeRecord): CommandFailed {
+  const state = restore?.fault === undefined ? 'has not finished yet' : `has failed: ${restore.fault}`;
+  return new CommandFailed('NOT_FOUND', `the restore ${state}`, {
+    next: `read kubectl logs --selector app.kubernetes.io/instance=${release},app.kubernetes.io/component=restore; that Job runs only while the value restore is set`,
+  });
 }
 
 const lostVolume = (id: string, release: string): CommandFailed =>

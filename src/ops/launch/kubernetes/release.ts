@@ -5,6 +5,15 @@ import { UsageError } from '../../../text/usage-error.js';
 
 export const RELEASE_VARIABLE = 'RAILKV_RELEASE';
 
+/** A snapshot's folder, or else the options of `railkv backup restore`. */
+const restore = z.object({
+  snapshot: z.string().optional(),
+  from: z.string().optional(),
+  to: z.string().optional(),
+  point: z.int().optional(),
+  skipErasures: z.boolean().optional(),
+});
+
 const shape = z.object({
   name: z.string(),
   /** The DNS name of the nodes' headless Service. */
@@ -19,11 +28,14 @@ const shape = z.object({
   /** Whether the operator has stated that the cluster needs no backup. */
   noBackup: z.boolean(),
   ipv6: z.boolean(),
+  restore: restore.optional(),
   /** The cluster file without its nodes. */
   file: z.record(z.string(), z.unknown()),
 });
 
 export type Release = Readonly<z.infer<typeof shape>>;
+
+export type RestoreRequest = Readonly<z.infer<typeof restore>>;
 
 export function readRelease(text: string | undefined): Release {
   try {
