@@ -52,7 +52,7 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
   it('runs three nodes on separate machines, and the console, with the image alone', () => {
     const objects = render();
     expect(named(objects, 'StatefulSet')).toEqual(['rail']);
-    expect(named(objects, 'Deployment')).toEqual(['rail-admin', 'rail-console']);
+    expect(named(objects, 'Deployment')).toEqual(['rail-admin', 'rail-console', 'rail-rollout']);
     const { replicas, template } = nodesOf(objects).spec;
     expect(replicas).toBe(3);
     expect(
@@ -73,18 +73,24 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
     expect(named(headless, 'Service')).toEqual(['rail', 'rail-services']);
   });
 
-  it('renders no Secret, and lets no account delete anything', () => {
+  it('renders no Secret, and lets only the rollout delete anything, namely the pods of the nodes', () => {
     const objects = render(...EVERYTHING);
     expect(named(objects, 'Secret')).toEqual([]);
-    expect(objects.flatMap(({ rules = [] }) => rules.flatMap(({ verbs }: Rendered) => verbs))).not.toContain(
-      'delete',
+    const deleting = objects.filter(({ rules }) =>
+      rules?.some(({ verbs }: Rendered) => verbs.includes('delete')),
     );
+    expect(named(deleting, 'Role')).toEqual(['rail-rollout']);
+    expect(deleting[0].rules).toMatchObject([
+      { resources: ['statefulsets'], resourceNames: ['rail'], verbs: ['get'] },
+      { resources: ['pods'], resourceNames: ['rail-0', 'rail-1', 'rail-2'], verbs: ['get', 'delete'] },
+    ]);
     for (const kind of ['Ingress', 'PodMonitor', 'PrometheusRule'])
       expect(named(objects, kind)).toEqual(['rail']);
   });
 
   it('lets the Job delete only the pods of lost nodes', () => {
-    const rules = render('--set', 'nodes.lost={n2-2,n10}').flatMap(({ rules = [] }) => rules);
+    const objects = render('--set', 'nodes.lost={n2-2,n10}', '--show-only', 'templates/hooks.yaml');
+    const rules = objects.flatMap(({ rules = [] }) => rules);
     const deleting = rules.filter(({ verbs }) => verbs.includes('delete'));
     expect(deleting.flatMap(({ resourceNames }) => resourceNames)).toEqual(['rail-1', 'rail-9']);
   });
@@ -173,7 +179,7 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
 
   it('keeps a numeric namespace a string', () => {
     const subjects = render('--namespace', '2027').flatMap(({ subjects = [] }) => subjects);
-    expect(subjects.map(({ namespace }) => namespace)).toEqual(['2027', '2027', '2027']);
+    expect(subjects.map(({ namespace }) => namespace)).toEqual(['2027', '2027', '2027', '2027']);
   });
 
   it.each(['rail.prod', '1rail', 'on', 'a'.repeat(41)])('refuses the release name %s', (name) => {

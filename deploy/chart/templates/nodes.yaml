@@ -30,7 +30,8 @@ spec:
   serviceName: {{ $name }}
   # No node is ready alone, so OrderedReady would never start the second.
   podManagementPolicy: Parallel
-  updateStrategy: { type: RollingUpdate }
+  # Without a partition, a deleted pod can return with its outdated revision.
+  updateStrategy: { type: RollingUpdate, rollingUpdate: { partition: 0 } }
   minReadySeconds: 5
   selector:
     matchLabels: {{- $labels | nindent 6 }}

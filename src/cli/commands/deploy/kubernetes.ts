@@ -1,9 +1,11 @@
 /** `railkv kubernetes`: the steps that the pods of the Helm chart run. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from '@commander-js/extra-typings';
+import { describe } from '../../../env/describe.js';
 import { PLACES } from '../../../ops/deploy/machine-manifest.js';
 import type { DeployReport } from '../../../ops/deploy/plan/write-deployment.js';
 import { kubernetesOfPod } from '../../../ops/launch/kubernetes/api.js';
@@ -16,6 +18,7 @@ import {
 } from '../../../ops/launch/kubernetes/prepare-release.js';
 import { prepareVolume } from '../../../ops/launch/kubernetes/prepare-volume.js';
 import { RELEASE_VARIABLE, readRelease } from '../../../ops/launch/kubernetes/release.js';
+import { advanceRollout, nodeResponds } from '../../../ops/launch/kubernetes/rollout.js';
 import { othersOf, readFileJoin } from '../../../ops/launch/node/file-node.js';
 import { joinNode } from '../../../ops/launch/node/join-node.js';
 import { packageRoot } from '../../../ops/launch/package-root.js';
@@ -29,6 +32,9 @@ import { restoreRelease } from './kubernetes-restore.js';
 
 const NOTES =
   'The Helm chart in deploy/chart runs this command in its pods. To operate a cluster on Kubernetes, follow docs/kubernetes.md.';
+const ROLLOUT_POLL_MS = 5_000;
+/** The port of the readiness probe in deploy/chart/templates/rollout.yaml. */
+const ROLLOUT_PORT = 7302;
 
 export function addKubernetes(parent: Command, cli: Cli): void {
   const group = parent.command('kubernetes').description('The steps that the pods of the Helm chart run.');
@@ -64,6 +70,34 @@ export function addKubernetes(parent: Command, cli: Cli): void {
   volume.action((release, pod) =>
     cli.run(volume, 'changes', (invocation) => prepareNode(release, Number(pod), invocation)),
   );
+  const rollout = step(
+    'rollout',
+    'Keep deleting the outdated pods of crashing nodes, so that a rolling update reaches them.',
+    ' railkv',
+  ).argument('<release>', 'the name of the release');
+  rollout.action((release) =>
+    cli.run(rollout, 'changes', (invocation) => followRollouts(release, invocation)),
+  );
+}
+
+async function followRollouts(release: string, { terminal, json }: Invocation): Promise<never> {
+  const api = kubernetesOfPod(terminal.env);
+  const onDeleted = (pod: string, reason: string): void =>
+    terminal.out(
+      json
+        ? `${JSON.stringify({ pod, reason })}\n`
+        : `deleted the outdated pod ${pod}, whose node does not run: ${reason}\n`,
+    );
+  let isReady = false;
+  createServer((_, response) => response.writeHead(isReady ? 200 : 503).end()).listen(ROLLOUT_PORT);
+  for (;;) {
+    try {
+      isReady = await advanceRollout({ api, release, responds: nodeResponds, onDeleted });
+    } catch (error) {
+      terminal.err(`warning: ${describe(error)}\n`);
+    }
+    await terminal.pause(ROLLOUT_POLL_MS);
+  }
 }
 
 function partsOf({ host, terminal }: Invocation): ReleaseParts {

@@ -65,3 +65,11 @@ it('forces out only the pod that it has seen', async () => {
   await api.forceOut('rail-1', 'uid');
   expect(requests).toEqual([['DELETE', { gracePeriodSeconds: 0, preconditions: { uid: 'uid' } }]]);
 });
+
+it('deletes a failing pod gracefully, and only with the status that it has seen', async () => {
+  const { api, requests } = await serverWith([200], [409]);
+  const preconditions = { uid: 'uid', resourceVersion: '7' };
+  const pod = { metadata: { name: 'rail-1', ...preconditions }, status: {} };
+  expect([await api.deleteUnchanged(pod), await api.deleteUnchanged(pod)]).toEqual([true, false]);
+  expect(requests[0]).toEqual(['DELETE', { preconditions }]);
+});

@@ -1,4 +1,4 @@
-/** The few calls of the Kubernetes API that the chart's Job and init container make, with the credentials of their pod. */
+/** The few calls of the Kubernetes API that the chart's pods make, with their own credentials. */
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe } from '../../../env/describe.js';
 import { CommandFailed } from '../../../text/command-failed.js';
+import type { PodObject, RolloutApi, StatefulSetObject } from './rollout.js';
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 const TIMEOUT_MS = 30_000;
@@ -66,7 +67,7 @@ const mapValues = <From, To>(
 export function kubernetesOfPod(
   env: Readonly<Record<string, string | undefined>>,
   account = ACCOUNT,
-): Kubernetes {
+): Kubernetes & RolloutApi {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
   if (host === undefined)
     throw new CommandFailed('NOT_FOUND', 'this command runs only in a pod of the Helm chart', {
@@ -98,12 +99,12 @@ export function kubernetesOfPod(
    * Repeats a throttled request, and a read that has failed. A write that has failed may have been made, so it is not repeated.
    * @returns undefined if the response has one of the statuses in `expected`
    */
-  async function call(
+  async function call<Answer = ApiObject>(
     method: string,
     path: string,
     expected: readonly number[],
     body?: object,
-  ): Promise<ApiObject | undefined> {
+  ): Promise<Answer | undefined> {
     for (let attempt = 1; ; attempt += 1) {
       const { status, answer, pauseS } = await send(method, path, body).catch((error: unknown) => ({
         status: 0,
@@ -111,7 +112,7 @@ export function kubernetesOfPod(
         pauseS: Number.NaN,
       }));
       if (expected.includes(status)) return undefined;
-      if (status >= 200 && status < 300) return JSON.parse(answer) as ApiObject;
+      if (status >= 200 && status < 300) return JSON.parse(answer) as Answer;
       const mayRepeat = status === THROTTLED || (method === 'GET' && (status === 0 || status >= 500));
       if (!mayRepeat || attempt === ATTEMPTS_MAX)
         throw failure(
@@ -162,6 +163,12 @@ export function kubernetesOfPod(
     async forceOut(pod, uid) {
       const options = { gracePeriodSeconds: 0, preconditions: { uid } };
       await call('DELETE', `${core}/pods/${pod}`, [NOT_FOUND, CONFLICT], options);
+    },
+    statefulSet: (name) => call<StatefulSetObject>('GET', `${apps}/statefulsets/${name}`, [NOT_FOUND]),
+    pod: (name) => call<PodObject>('GET', `${core}/pods/${name}`, [NOT_FOUND]),
+    async deleteUnchanged({ metadata: { name, uid, resourceVersion } }) {
+      const options = { preconditions: { uid, resourceVersion } };
+      return (await call('DELETE', `${core}/pods/${name}`, [NOT_FOUND, CONFLICT], options)) !== undefined;
     },
   };
 }

@@ -72,7 +72,7 @@ async function checkRestart({ api, release }: ChangeParts, count: number): Promi
       'WOULD_STOP_SALES',
       `this upgrade restarts the nodes, but ${missing.join(', ')} is not ready, so the sales could stop. Nothing was changed.`,
       {
-        next: 'repair or replace that node first; if only this upgrade can repair it, add --set nodes.restartWhileDown=true, and then delete the crashing pods (docs/kubernetes.md#if-the-nodes-crash)',
+        next: 'repair or replace that node first; if only this upgrade can repair it, add --set nodes.restartWhileDown=true (docs/kubernetes.md#if-the-nodes-crash)',
       },
     );
 }
