@@ -209,12 +209,12 @@ export function jobsOf(commit: string, options: JobOptions): Job[] {
       ['deploy/', 'compose', '.dockerignore', 'docs/containers', 'test/containers/', 'test/hosts/'],
       lacking(missingForContainers(baseImage)),
     ),
-    ...['sale', 'volumes', 'recovery'].map((part) =>
+    ...['sale', 'volumes', 'recovery', 'rollback', 'machine', 'jobs', 'nine', 'previous'].map((part) =>
       job(
         `kubernetes/${part}`,
-        `node dist/test/kubernetes/main.js ${part} --context ${shellWord(context ?? '')} ${image ? `--image ${shellWord(image)}` : ''}`,
+        `node dist/test/kubernetes/main.js ${part} ${part === 'previous' ? `--previous-chart ${olderPath}/deploy/chart ` : ''}--context ${shellWord(context ?? '')} ${image ? `--image ${shellWord(image)}` : ''}`,
         ['deploy/', ...src('ops/deploy/', 'ops/launch/'), 'test/kubernetes/'],
-        lacking(context === undefined ? '--context' : undefined),
+        context === undefined ? lacking('--context') : part === 'previous' ? needsOlder : lacking(undefined),
       ),
     ),
     job('history/keys', HISTORY, [...CONSENSUS, ...src('store/tickets/keys/'), 'test/history/']),

@@ -17,6 +17,9 @@ export interface Target {
   readonly context: string;
   readonly image: string;
   readonly tags: readonly string[];
+  /** The folder of the previous release's chart, and the tag of its image. */
+  readonly previousChart?: string;
+  readonly previousTag: string;
 }
 
 export interface Pod {
@@ -72,14 +75,14 @@ export class Namespace {
     }
   }
 
-  install(options: string): Promise<string> {
-    const { image, tags } = this.target;
-    const values = `--set-string image.repository=${shellWord(image)},image.tag=${shellWord(tags[0]!)}`;
-    return this.run(`helm install ${RELEASE} ${CHART} ${values} --timeout 10m ${options}`);
+  install(options: string, chart: string = CHART, tag: string = this.target.tags[0]!): Promise<string> {
+    const { image } = this.target;
+    const values = `--set-string image.repository=${shellWord(image)},image.tag=${shellWord(tag)}`;
+    return this.run(`helm install ${RELEASE} ${shellWord(chart)} ${values} --timeout 10m ${options}`);
   }
 
-  upgrade(options: string): Promise<string> {
-    return this.run(`helm upgrade ${RELEASE} ${CHART} --reuse-values --timeout 10m ${options}`);
+  upgrade(options: string, chart: string = CHART): Promise<string> {
+    return this.run(`helm upgrade ${RELEASE} ${shellWord(chart)} --reuse-values --timeout 10m ${options}`);
   }
 
   async nodePods(): Promise<Pod[]> {
@@ -108,6 +111,8 @@ export class Namespace {
   /** Starts the buyers in a pod that is no part of the release, so that they outlive it. */
   async startBuyers(): Promise<Buyers> {
     const { spec } = JSON.parse(await this.run(`kubectl get deploy/${RELEASE}-admin -o json`)).spec.template;
+    // The buyers need the SDK of this commit, whichever release is installed.
+    spec.containers[0].image = `${this.target.image}:${this.target.tags[0]}`;
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'buyers' }, spec };
     await this.run(`kubectl create -f - <<< ${shellWord(JSON.stringify(pod))}
       kubectl wait --for condition=Ready pod/buyers --timeout 5m

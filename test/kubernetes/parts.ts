@@ -2,15 +2,13 @@
 import assert from 'node:assert/strict';
 import { shellWord } from '../../src/text/shell-word.js';
 import type { Step } from '../step.js';
-import type { Round } from './buyers.js';
-import { CHART, type Namespace, RELEASE } from './namespace.js';
+import { BUY, type Buying, SAMPLE, SMALL, startBuying, withoutRestart } from './common-steps.js';
+import { jobs } from './jobs.js';
+import { type Namespace, RELEASE } from './namespace.js';
+import { nine } from './nine.js';
+import { previous } from './previous.js';
+import { machine, rollback } from './repairs.js';
 
-const SAMPLE = `--values ${CHART}/sample-values.yaml`;
-/** Only the values that three nodes need to fit on one small machine. */
-const SMALL =
-  '--set acceptDataLoss=true,noBackup=true,nodes.resources.requests.cpu=150m,nodes.resources.requests.memory=512Mi';
-const BUY =
-  "railkv buy --train G105 --from 'Beijing South' --to 'Shanghai Hongqiao' --date +4d --class second --passenger";
 const UNINSTALL = `helm uninstall ${RELEASE} --wait
   kubectl wait --for delete pod --selector 'app.kubernetes.io/name=railkv,app.kubernetes.io/component!=hook' --timeout 5m`;
 
@@ -32,19 +30,7 @@ async function expectRefusal(space: Namespace, pods: readonly number[]): Promise
   }
 }
 
-/** Checks that `work` neither replaces nor restarts one of the pods that are ready before it. */
-async function withoutRestart(space: Namespace, work: () => Promise<unknown>): Promise<void> {
-  const before = (await space.nodePods()).filter(({ isReady }) => isReady);
-  await work();
-  const after = await space.nodePods();
-  for (const { name, uid, restarts } of before)
-    assert.ok(
-      after.some((pod) => pod.uid === uid && pod.restarts === restarts),
-      `${name} has restarted`,
-    );
-}
-
-async function startSale(space: Namespace, step: Step) {
+async function startSale(space: Namespace, step: Step): Promise<Buying> {
   await step('three empty nodes and the console', async () => {
     await space.install(`${SMALL} --wait`);
     assert.equal(
@@ -61,27 +47,7 @@ async function startSale(space: Namespace, step: Step) {
   await step('a ticket with the CLI', async () => {
     assert.match(await space.run(`${BUY} P1`), /^sold +CNY/);
   });
-  const token = (await space.run('railkv cert token searcher --role agency --dir certs')).trim();
-  const secret = await space.run(
-    `kubectl get secret ${RELEASE}-authority -o jsonpath='{.data.bank\\.secret}' | base64 -d`,
-  );
-  const buyers = await space.startBuyers();
-  const selling = (name: string, work: () => Promise<unknown>, isPlanned = true): Promise<void> =>
-    step(name, async () => {
-      await buyers({ do: 'start', token });
-      await work();
-      const { orders, writes, searches, slowestWriteMs, failures } = await buyers<Round>({ do: 'stop' });
-      if (isPlanned) assert.deepEqual(failures, []);
-      assert.ok(orders > 0, `nothing was sold: ${failures.join('\n')}`);
-      return `${orders} paid orders, ${writes} writes (slowest ${slowestWriteMs} ms), ${searches} searches, ${failures.length} failed`;
-    });
-  const audit = (): Promise<void> =>
-    step('the audit', async () => {
-      const [checked, ...faults] = await buyers<string[]>({ do: 'audit', secret });
-      assert.deepEqual(faults, []);
-      return `${checked} agree`;
-    });
-  return { selling, audit };
+  return await startBuying(space, step);
 }
 
 async function sale(space: Namespace, step: Step): Promise<void> {
@@ -193,4 +159,4 @@ async function recovery(space: Namespace, step: Step): Promise<void> {
   });
 }
 
-export const PARTS = { sale, volumes, recovery };
+export const PARTS = { sale, volumes, recovery, rollback, machine, jobs, nine, previous };
