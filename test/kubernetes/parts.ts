@@ -78,6 +78,16 @@ async function sale(space: Namespace, step: Step): Promise<void> {
     await space.ready(3);
   };
   await selling('a kill', kill, false);
+  await audit();
+}
+
+async function growth(space: Namespace, step: Step): Promise<void> {
+  await step('the sample railway', async () => {
+    await space.install(`${SAMPLE} --wait`);
+    await space.run('railkv kv put greeting hello');
+    await space.waitFor('a ticket', () => space.run(`${BUY} P1`));
+  });
+  const { selling, audit } = await startBuying(space, step);
   await selling('the loss of a volume, during which an upgrade is refused', async () => {
     await loseVolumes(space, [0]);
     await expectRefusal(space, [0]);
@@ -159,4 +169,4 @@ async function recovery(space: Namespace, step: Step): Promise<void> {
   });
 }
 
-export const PARTS = { sale, volumes, recovery, rollback, machine, jobs, nine, previous };
+export const PARTS = { sale, growth, volumes, recovery, rollback, machine, jobs, nine, previous };
