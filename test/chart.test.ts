@@ -98,13 +98,43 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
   it('runs the backup and the archive job on their claims', () => {
     const objects = render(...BACKUP);
     const claimsOf = (name: string) => {
-      const { spec } = objects.find(({ metadata }) => metadata.name === name);
+      const { spec } = objects.find(({ metadata, spec }) => metadata.name === name && spec);
       const { volumes } = (spec.jobTemplate?.spec ?? spec).template.spec;
       return volumes.flatMap((each: Rendered) => each.persistentVolumeClaim?.claimName ?? []);
     };
     expect([claimsOf('rail-backup'), claimsOf('rail-archive')]).toEqual([['a'], ['b', 'c']]);
     expect(() => render('--set', 'backup.keep=1d')).toThrow(/backup.claim/);
     expect(() => render('--set', 'archive.claim=b')).toThrow(/archive.copyClaim/);
+  });
+
+  it("restores without changing the nodes' pods, and stops once the source is empty", () => {
+    const access = 'backup.caFile=/files/ca.crt,backup.accountAnnotations.role=rail';
+    const restoring = (values: string) => render(...BACKUP, '--set', `${access},${values}`);
+    const objects = restoring('restore.backup=true,restore.to=,restore.point=7');
+    const { containers, volumes, affinity } = objects.find(
+      ({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('rail-restore-'),
+    ).spec.template.spec;
+    expect(readRelease(containers[0].env[0].value).restore).toEqual({ point: 7 });
+    expect(containers[0].env[1]).toEqual({ name: 'NODE_EXTRA_CA_CERTS', value: '/files/ca.crt' });
+    expect(volumes).toContainEqual({ name: 'continuous', persistentVolumeClaim: { claimName: 'a' } });
+    expect(JSON.stringify(affinity.podAffinity)).toContain('"app.kubernetes.io/component":"backup"');
+    const annotated = objects.filter(({ metadata }) => metadata.annotations?.role === 'rail');
+    expect(named(annotated, 'ServiceAccount')).toEqual(['rail-backup', 'rail-restore']);
+    expect(JSON.stringify(objects.find(({ metadata }) => metadata.name === 'rail-admin'))).toContain(
+      '"claimName":"b"',
+    );
+    const ended = restoring('restore.backup=false,restore.snapshot.claim=,restore.point=7');
+    expect(ended).toEqual(render(...BACKUP, '--set', access));
+    expect(nodesOf(objects)).toEqual(nodesOf(ended));
+  });
+
+  it.each([
+    ['restore.point=7', /needs either/],
+    ['restore.backup=true,restore.snapshot.claim=s', /contradicts/],
+    ['restore.backup=true,restore.point=7,restore.to=2026-12-01T08:00:30Z', /contradicts/],
+    ['restore.snapshot.claim=s,restore.point=7', /only one point/],
+  ])('refuses %s', (values, message) => {
+    expect(() => render(...BACKUP, '--set', values)).toThrow(message);
   });
 
   it('gives Argo CD one preparing Job at a time, and shows it the values that only hooks use', () => {

@@ -51,6 +51,8 @@ timetable: {}
 
 # The continuous backup, with the keys of the cluster file's section `backup`: { to: 's3://BUCKET/PREFIX', region: eu-central-1, credentialsFrom: /secrets/s3 }.
 # { claim: NAME } writes to an existing claim instead. The key is /secrets/backup.key, unless keyFrom names another file.
+# caFile names a private CA of the S3 server, such as /files/s3-ca.crt. For a workload identity, accountAnnotations annotates the
+# service accounts RELEASE-backup and RELEASE-restore.
 backup: {}
 # States that this cluster needs no backup. A new installation is refused without one of the two.
 noBackup: false
@@ -63,6 +65,7 @@ archive: {}
 #   names the saved cluster's id. skipErasures: true keeps the buyers who were erased after the point.
 #   { snapshot: { claim: NAME, folder: PATH } } restores a snapshot from an existing claim.
 # The restore needs temporary space on its machine, or on a volume of its own if you set scratchSize, such as 100Gi.
+# backup: false or an empty snapshot.claim ends the restore, and an empty `to` or `from`, or `point: 0`, takes that value back.
 restore: {}
 
 # A bank that takes no real money.

@@ -21,6 +21,14 @@ app.kubernetes.io/component: {{ last . }}
 {{- if and $services.fares (or $services.payments .Values.sandboxBank.enabled) }}true{{ end }}
 {{- end }}
 
+{{/* Is not empty if the value restore names a source. An empty source turns it off, because --reuse-values cannot remove a key. */}}
+{{- define "railkv.restores" -}}
+{{- with .Values.restore }}
+{{- if not (or (hasKey . "backup") (hasKey . "snapshot")) }}{{ fail "restore needs either restore.backup=true or restore.snapshot.claim" }}{{ end }}
+{{- if or .backup (dig "snapshot" "claim" "" .) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* The cluster file for railkv deploy, as JSON. The Job adds the nodes, because only its record knows their ids. */}}
 {{- define "railkv.clusterFile" -}}
 {{- $name := .Release.Name }}
@@ -54,7 +62,7 @@ app.kubernetes.io/component: {{ last . }}
   {{- if eq (empty .to) (empty .claim) }}{{ fail "backup needs either backup.to, which is an s3:// URL, or backup.claim" }}{{ end }}
   {{- if $.Values.noBackup }}{{ fail "noBackup contradicts backup: set noBackup=false" }}{{ end }}
   {{- $_ := set $deploy "backup" (dict "host" "backup") }}
-  {{- $_ = set $file "backup" (merge (omit . "claim") (dict "to" "/var/backups/railkv/continuous" "keyFrom" "/secrets/backup.key")) }}
+  {{- $_ = set $file "backup" (merge (omit . "claim" "caFile" "accountAnnotations") (dict "to" "/var/backups/railkv/continuous" "keyFrom" "/secrets/backup.key")) }}
 {{- end }}
 {{- with .Values.archive }}
   {{- if eq (empty .copyClaim) (empty .singleCopy) }}{{ fail "archive needs either archive.copyClaim on another disk, or archive.singleCopy=true" }}{{ end }}
@@ -72,15 +80,17 @@ app.kubernetes.io/component: {{ last . }}
 {{- $_ = set $release "noBackup" (.Values.noBackup | default false) }}
 {{- $_ = set $release "ipv6" (.Values.ipv6 | default false) }}
 {{- $_ = set $release "checksRestart" false }}
-{{- with .Values.restore }}
-  {{- $restore := pick . "from" "to" "point" "skipErasures" }}
-  {{- if eq (empty .backup) (empty .snapshot) }}{{ fail "restore needs either restore.backup=true or restore.snapshot.claim" }}{{ end }}
+{{- if include "railkv.restores" . }}{{- with .Values.restore }}
+  {{- $restore := dict }}
+  {{- range $key, $value := pick . "from" "to" "point" "skipErasures" }}{{ if $value }}{{ $_ := set $restore $key $value }}{{ end }}{{ end }}
+  {{- $isSnapshot := dig "snapshot" "claim" "" . }}
+  {{- if and .backup $isSnapshot }}{{ fail "restore.backup contradicts restore.snapshot: set only one of them" }}{{ end }}
   {{- if and .backup (not $.Values.backup) }}{{ fail "restore.backup reads the backup that the value backup names: set backup.to or backup.claim" }}{{ end }}
   {{- if and .to .point }}{{ fail "restore.to contradicts restore.point: set only one of them" }}{{ end }}
-  {{- if and .snapshot (or .to .point .skipErasures) }}{{ fail "a snapshot has only one point: remove restore.to, restore.point and restore.skipErasures" }}{{ end }}
-  {{- with .snapshot }}{{ $_ := set $restore "snapshot" (clean (print "/var/backups/railkv/snapshots/" (.folder | default ""))) }}{{ end }}
+  {{- if and $isSnapshot (or .to .point .skipErasures) }}{{ fail "a snapshot has only one point: remove restore.to, restore.point and restore.skipErasures" }}{{ end }}
+  {{- if $isSnapshot }}{{ $_ := set $restore "snapshot" (clean (print "/var/backups/railkv/snapshots/" (.snapshot.folder | default ""))) }}{{ end }}
   {{- $_ := set $release "restore" $restore }}
-{{- end }}
+{{- end }}{{ end }}
 {{- set $release "file" (include "railkv.clusterFile" . | fromJson) | toJson }}
 {{- end }}
 
@@ -95,7 +105,7 @@ app.kubernetes.io/component: {{ last . }}
 {{- end }}
 
 {{/* The template of a Job's pod. It takes a dict with the root context as `root`, the `step` of railkv kubernetes, the `account` and the `release`.
-The restore also passes its `component`, an `affinity`, and `volumes`, which maps mount points to sources. */}}
+The restore also passes its `component`, an `affinity`, a `caFile`, and `volumes`, which maps mount points to sources. */}}
 {{- define "railkv.jobPod" -}}
 {{- $root := .root -}}
 metadata:
@@ -112,7 +122,11 @@ spec:
     - name: hook
       {{- include "railkv.container" $root | nindent 6 }}
       args: [kubernetes, {{ .step }}]
-      env: [{ name: RAILKV_RELEASE, value: {{ toJson .release | replace "$" "$$" | quote }} }]
+      env:
+        - { name: RAILKV_RELEASE, value: {{ toJson .release | replace "$" "$$" | quote }} }
+        {{- with .caFile }}
+        - { name: NODE_EXTRA_CA_CERTS, value: {{ . | quote }} }
+        {{- end }}
       resources: {{ toJson $root.Values.others.resources }}
       volumeMounts:
         - { name: tmp, mountPath: /tmp }
@@ -174,7 +188,7 @@ livenessProbe: { httpGet: { path: /healthz, port: {{ . }} }, periodSeconds: 10, 
 {{/*
 The template of a pod that is no node. It takes a dict with the root context as `root`, and these keys:
 `name` of the component, `args` of pod.sh, `resources`, and optionally `port` and `job` for probes and metrics, `env`, `readyAfter` in seconds,
-`restartPolicy`, `mount` for the claim of a StatefulSet, and `claims`, which maps folders of /var/backups/railkv to existing claims.
+`restartPolicy`, `account`, `mount` for the claim of a StatefulSet, and `claims`, which maps folders of /var/backups/railkv to existing claims.
 */}}
 {{- define "railkv.process" -}}
 {{- $root := .root }}
@@ -187,6 +201,9 @@ metadata:
   annotations:
     {{- $file := include "railkv.clusterFile" $root | fromJson }}
     railkv/config: {{ omit $file "cluster" | toJson | sha256sum }}
+    {{- with ($root.Values.restore | default dict).from }}
+    railkv/restored-from: {{ . | quote }}
+    {{- end }}
     {{- /* A process reads its passwords and API keys only at its start. */}}
     {{- with $root.Values.secretFiles }}
     railkv/secret-files: {{ lookup "v1" "Secret" $root.Release.Namespace . | dig "metadata" "resourceVersion" "" | quote }}
@@ -194,6 +211,9 @@ metadata:
 spec:
   {{- with .restartPolicy }}
   restartPolicy: {{ . }}
+  {{- end }}
+  {{- with .account }}
+  serviceAccountName: {{ . }}
   {{- end }}
   {{- include "railkv.pod" $root | nindent 2 }}
   {{- include "railkv.placement" $root | nindent 2 }}

@@ -10,7 +10,12 @@
 {{- if and .Values.sandboxBank.enabled (contains ":" $bank) }}
 {{- $_ := set $env "RAILKV_ADDRESS_MAP" (printf "%s=%s-bank.%s:7600" $bank .Release.Name (include "railkv.domain" .)) }}
 {{- end }}
-{{- $all = append $all (dict "name" "admin" "args" (list "admin") "resources" $others "env" $env) }}
+{{- $admin := dict "name" "admin" "args" (list "admin") "resources" $others "env" $env }}
+{{- /* The reconciliation after a restore reads the archive. */}}
+{{- if and .Values.archive (include "railkv.restores" .) }}
+{{- $_ := set $admin "claims" (dict "archive" .Values.archive.claim) }}
+{{- end }}
+{{- $all = append $all $admin }}
 {{- if $sells }}
 {{- $shop := dict "name" "shop" "args" (prepend $web "shop") "resources" .Values.shop.resources "count" .Values.shop.count "ports" (dict "shop" 7500) }}
 {{- $all = append $all (merge $shop $gateway) }}
@@ -22,7 +27,12 @@
 {{- with .Values.backup }}
 {{- $backup := dict "name" "backup" "args" (list "backup" "backup" "run") "resources" $others "strategy" "Recreate" "env" (dict "RAILKV_JOB" "backup") }}
 {{- with .claim }}{{ $_ := set $backup "claims" (dict "continuous" .) }}{{ end }}
-{{- $all = append $all $backup }}
+{{- with .caFile }}{{ $_ := set $backup.env "NODE_EXTRA_CA_CERTS" . }}{{ end }}
+{{- $all = append $all (set $backup "account" (printf "%s-backup" $.Release.Name)) }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: {{ $backup.account }}, annotations: {{ .accountAnnotations | default dict | toJson }} }
 {{- end }}
 {{- range $all }}
 {{- $labels := include "railkv.labels" (list $ .name) }}

@@ -1,15 +1,16 @@
-{{- with .Values.restore }}
+{{- if include "railkv.restores" . }}{{- with .Values.restore }}
+{{- $backup := $.Values.backup | default dict }}
 {{- $name := printf "%s-restore" $.Release.Name }}
 {{- $labels := include "railkv.labels" (list $ "restore") }}
 {{- $release := include "railkv.release" $ | fromJson }}
-{{- $job := dict "root" $ "step" "restore" "component" "restore" "account" $name "release" $release }}
+{{- $job := dict "root" $ "step" "restore" "component" "restore" "account" $name "release" $release "caFile" $backup.caFile }}
 {{- $volumes := dict "/scratch" (dict "emptyDir" dict) }}
 {{- with .scratchSize }}
   {{- $claim := dict "accessModes" (list "ReadWriteOnce") "resources" (dict "requests" (dict "storage" .)) }}
   {{- with $.Values.nodes.storage.className }}{{ $_ := set $claim "storageClassName" . }}{{ end }}
   {{- $_ := set $volumes "/scratch" (dict "ephemeral" (dict "volumeClaimTemplate" (dict "spec" $claim))) }}
 {{- end }}
-{{- if .snapshot }}
+{{- if not .backup }}
   {{- $_ := set $volumes "/var/backups/railkv/snapshots" (dict "persistentVolumeClaim" (dict "claimName" .snapshot.claim)) }}
 {{- else if $.Values.backup.claim }}
   {{- $_ := set $volumes "/var/backups/railkv/continuous" (dict "persistentVolumeClaim" (dict "claimName" $.Values.backup.claim)) }}
@@ -20,7 +21,7 @@
 {{- $pod := include "railkv.jobPod" (set $job "volumes" $volumes) }}
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: {{ $name }} }
+metadata: { name: {{ $name }}, annotations: {{ $backup.accountAnnotations | default dict | toJson }} }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -52,4 +53,4 @@ metadata:
 spec:
   backoffLimit: 3
   template: {{- $pod | nindent 4 }}
-{{- end }}
+{{- end }}{{ end }}

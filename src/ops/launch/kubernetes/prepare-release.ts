@@ -82,13 +82,9 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
   const { api, release, work } = parts;
   const { authority, version } = await loadAuthority(parts);
   const isRestore = await beginsRestore(api, release);
-  if (isRestore) addFormerCluster(authority, release);
+  addFormerCluster(authority, release);
   const record = isRestore ? undefined : await existingRecord(parts, readRecord(authority)?.clusterId);
-  const ids = await withCluster(parts, record, async (connect) =>
-    record === undefined
-      ? Array.from({ length: release.count }, (_, pod) => freshId(pod, []))
-      : await planNodes({ api, release, connect, pause: (ms) => parts.launcher.terminal.pause(ms) }, record),
-  );
+  const ids = await nodeIdsOf(parts, record);
   const { report, begun } = await deployInto(parts, ids, isRestore);
   const { clusterId, bootstrap } = readRecord(authority)!;
   const firstStartOf = (id: string, pod: number): RecordedNode => {
@@ -97,7 +93,8 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
   };
   // The record comes first. If the Job dies after it, no pod has the files with which it could use a new id.
   await updateNodeRecord(api, release.name, (now) => {
-    const before = record && now ? now : { isPaid: bootstrap.sales === 'paid', formerIds: [], nodes: [] };
+    const before =
+      record && now ? now : { isPaid: bootstrap.sales === 'paid', formerIds: release.lost, nodes: [] };
     const nodes = ids.map((id, pod) => {
       const known = before.nodes[pod];
       if (known?.id !== id) return firstStartOf(id, pod);
@@ -121,6 +118,19 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
       (await api.secret(`${release.name}-${kind}`))?.version,
     );
   return report;
+}
+
+/** Returns the id of each pod's node. A new cluster avoids the ids in `nodes.lost`, which saved values keep from the former one. */
+async function nodeIdsOf(parts: ReleaseParts, record: NodeRecord | undefined): Promise<string[]> {
+  const { api, release, launcher } = parts;
+  if (record === undefined)
+    return Array.from({ length: release.count }, (_, pod) => freshId(pod, release.lost));
+  // Nodes that still wait for their restored data sell nothing, so a restart stops nothing.
+  const checksRestart = release.checksRestart && (record.restore === undefined || hasUsedVolume(record));
+  const pause = (ms: number): Promise<void> => launcher.terminal.pause(ms);
+  return await withCluster(parts, record, (connect) =>
+    planNodes({ api, release: { ...release, checksRestart }, connect, pause }, record),
+  );
 }
 
 /** Runs `railkv deploy` in the work folder. `begun` describes the restore that it has left to the restore's Job. */

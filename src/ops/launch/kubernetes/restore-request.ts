@@ -21,9 +21,26 @@ export const requestOf = ({ restore }: Release): string => hash('sha256', JSON.s
 export async function beginsRestore(api: Kubernetes, release: Release): Promise<boolean> {
   if (release.restore === undefined) return false;
   const claims = await api.claims(nodeSelector(release));
-  if (claims.length === 0 && (await api.annotations(release.name)) === undefined) return true;
-  continuedRestore(release, await readNodeRecord(api, release.name));
-  return false;
+  const isNew = claims.length === 0 && (await api.annotations(release.name)) === undefined;
+  const record = await readNodeRecord(api, release.name);
+  if (isNew) refuseLeftover(release, record);
+  else continuedRestore(release, record);
+  return isNew;
+}
+
+/** Saved values keep the point of the last restore. After a second disaster, it would discard everything that was sold since. */
+function refuseLeftover(release: Release, record: NodeRecord | undefined): void {
+  const { from, to, point, snapshot } = release.restore ?? {};
+  if ((from ?? to ?? point ?? snapshot) === undefined || record?.restore?.request !== requestOf(release))
+    return;
+  if (record.nodes.some(({ restores }) => restores)) return;
+  throw new CommandFailed(
+    'ALREADY_EXISTS',
+    `these values of restore have already created cluster ${record.clusterId}, so they would discard all of its sales. Nothing was changed.`,
+    {
+      next: `to restore that cluster, pass --set-json 'restore={"backup": true, "from": "${record.clusterId}"}'; to repeat the earlier restore, first delete the Secret ${release.name}-record`,
+    },
+  );
 }
 
 /**
@@ -39,7 +56,7 @@ export function continuedRestore(release: Release, record?: NodeRecord): Recorde
     'ALREADY_EXISTS',
     `a restore needs new volumes, but ${release.name} already has nodes or their claims. Nothing was changed.`,
     {
-      next: 'to keep the present data, set restore=null; to replace it, restore in a new namespace, or first uninstall the release and delete its claims (docs/kubernetes.md#restoring)',
+      next: 'to keep the present data, set restore.backup=false or an empty restore.snapshot.claim; to replace it, restore in a new namespace, or first uninstall the release and delete its claims (docs/kubernetes.md#restoring)',
     },
   );
 }

@@ -122,6 +122,13 @@ describe('a restore into the volumes of a release', () => {
     await expect(space.revise({ restore: { point: 5 } })).rejects.toEqual(reason('ALREADY_EXISTS'));
     await space.revise();
     expect(await readNodeRecord(space.api, 'rail')).toEqual(before);
+
+    // After a second disaster, the saved values still name the first restore's source.
+    space.hasStatefulSet = false;
+    await expect(space.revise({ restore })).rejects.toThrow('would discard all of its sales');
+    space.secrets.delete('rail-record');
+    await space.revise({ restore });
+    expect(formerlyOf(space)).toContain(before?.clusterId);
   });
 
   it('refuses a source that has changed since the first volume got its data', async () => {
@@ -174,7 +181,23 @@ describe('a restore into the volumes of a release', () => {
   });
 
   it('can refund the payments of a cluster that is younger than the copy of the authority', async () => {
-    expect(formerlyOf(await installed({ from: 'rail-younger' }))).toContain('rail-younger');
+    const space = await installed({ from: 'rail-mistyped' });
+    space.ready = [];
+    await space.revise({ restore: { from: 'rail-younger' }, template: 'corrected' });
+    expect(formerlyOf(space)).toEqual(expect.arrayContaining(['rail-mistyped', 'rail-younger']));
+  });
+
+  it('gives no restored node an id that the saved values declare lost', async () => {
+    const space = Object.assign(new Namespace(), { hasStatefulSet: false });
+    const values = { restore: {}, lost: ['n2', 'n2-2'] };
+    await space.revise(values);
+    await Object.assign(space, { hasStatefulSet: true }).revise(values);
+    expect((await readNodeRecord(space.api, 'rail'))?.nodes.map(({ id }) => id)).toEqual([
+      'n1',
+      'n2-3',
+      'n3',
+    ]);
+    expect(space.decommissioned).toEqual([]);
   });
 
   it("asks for the saved cluster's Secret if its orders need its keys", async () => {
