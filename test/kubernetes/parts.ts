@@ -8,6 +8,7 @@ import { type Namespace, RELEASE } from './namespace.js';
 import { nine } from './nine.js';
 import { previous } from './previous.js';
 import { machine, rollback } from './repairs.js';
+import { restore, rewind } from './restore.js';
 
 const UNINSTALL = `helm uninstall ${RELEASE} --wait
   kubectl wait --for delete pod --selector 'app.kubernetes.io/name=railkv,app.kubernetes.io/component!=hook' --timeout 5m`;
@@ -169,4 +170,16 @@ async function recovery(space: Namespace, step: Step): Promise<void> {
   });
 }
 
-export const PARTS = { sale, growth, volumes, recovery, rollback, machine, jobs, nine, previous };
+export const PARTS = {
+  sale,
+  growth,
+  volumes,
+  recovery,
+  rollback,
+  machine,
+  jobs,
+  nine,
+  previous,
+  restore,
+  rewind,
+};
