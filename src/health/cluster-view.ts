@@ -11,7 +11,6 @@ import {
   type StatedCondition,
   type WithdrawalSummary,
 } from '../client/index.js';
-import { append } from '../env/lists.js';
 import { hasFault } from '../rules/cluster/node-condition.js';
 import { DAY_MS } from '../rules/dates.js';
 import { throwWhereAllRefuse } from './caller-refused.js';
@@ -91,7 +90,7 @@ function groupsOf(nodes: readonly NodeView[]): GroupView[] {
   const replicasOf = new Map<number, ReplicaView[]>();
   for (const { node, status } of nodes) {
     for (const group of status?.groups ?? [])
-      append(replicasOf, group.group, { nodeId: node.nodeId, status: group });
+      replicasOf.getOrInsert(group.group, []).push({ nodeId: node.nodeId, status: group });
   }
   return [...replicasOf]
     .sort(([a], [b]) => a - b)

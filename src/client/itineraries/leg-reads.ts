@@ -80,9 +80,7 @@ export class LegReads implements LegSource<ItineraryLeg> {
   #query({ run, fromStation, toStation, date }: PlannedLeg, train: string): Promise<readonly Offer[]> {
     const query = { line: run.line, fromStation, toStation, date, train };
     const name = JSON.stringify([query, run.date]);
-    const offers = this.#queries.get(name) ?? this.#read(run, query);
-    this.#queries.set(name, offers);
-    return offers;
+    return this.#queries.getOrInsertComputed(name, () => this.#read(run, query));
   }
 
   async #read(

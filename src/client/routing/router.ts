@@ -220,14 +220,12 @@ export class Router {
   /** Looks up the route of a key, if it has one. The route is also cached, unless it overlaps a newer one. */
   #load(key: Uint8Array): Promise<Route | undefined> {
     const name = Buffer.from(key).toString('latin1');
-    const inProgress = this.#inProgress.get(name);
-    if (inProgress !== undefined) return inProgress;
-    const load = new Promise<Route | undefined>((resolve, reject) => {
-      this.#batch.push({ key, resolve, reject });
-      if (this.#batch.length === 1) this.context.env.clock.soon(() => this.#loadBatch());
-    }).finally(() => this.#inProgress.delete(name));
-    this.#inProgress.set(name, load);
-    return load;
+    return this.#inProgress.getOrInsertComputed(name, () =>
+      new Promise<Route | undefined>((resolve, reject) => {
+        this.#batch.push({ key, resolve, reject });
+        if (this.#batch.length === 1) this.context.env.clock.soon(() => this.#loadBatch());
+      }).finally(() => this.#inProgress.delete(name)),
+    );
   }
 
   #loadBatch(): void {

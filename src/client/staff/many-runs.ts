@@ -145,8 +145,7 @@ class SellerTallies<Tally extends { add(order: Order): void }> {
 
   add(order: Order): void {
     const { soldBy = 'unknown' } = order;
-    const tally = this.#tallies.get(soldBy) ?? this.create();
-    this.#tallies.set(soldBy, tally);
+    const tally = this.#tallies.getOrInsertComputed(soldBy, () => this.create());
     tally.add(order);
   }
 

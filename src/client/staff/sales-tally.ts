@@ -74,16 +74,14 @@ export class SalesTally {
   }
 
   #in(currency: string): Amounts {
-    const amounts = this.#amounts.get(currency) ?? {
+    return this.#amounts.getOrInsert(currency, {
       paid: 0,
       fares: 0,
       refunds: 0,
       refundsPending: 0,
       refundsFailed: 0,
       prepaid: 0,
-    };
-    this.#amounts.set(currency, amounts);
-    return amounts;
+    });
   }
 }
 

@@ -2,7 +2,7 @@
  * Identifies callers in a cluster with TLS: by the bearer token if the call has one, and otherwise by the client certificate. A
  * name that the caller merely claims in the metadata is ignored.
  */
-import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
+import { createPublicKey, hash, type KeyObject, verify } from 'node:crypto';
 import type { Logger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { type Caller, describePrincipal } from '../../proto/principal.js';
@@ -43,14 +43,9 @@ export interface TokenTrace {
 const KEY_IDS = new WeakMap<KeyObject, string>();
 
 function idOf(key: KeyObject): string {
-  const id =
-    KEY_IDS.get(key) ??
-    createHash('sha256')
-      .update(key.export({ type: 'spki', format: 'der' }))
-      .digest('base64url')
-      .slice(0, 16);
-  KEY_IDS.set(key, id);
-  return id;
+  return KEY_IDS.getOrInsertComputed(key, () =>
+    hash('sha256', key.export({ type: 'spki', format: 'der' }), 'base64url').slice(0, 16),
+  );
 }
 
 /** The scheme name is case-insensitive (RFC 9110, section 11.1). */

@@ -1,7 +1,6 @@
 /** Finds the runs on sale that are one train and have the same coaches on a common section, so that each sells the same seats. */
 import type { CallOptions, RailkvClient, RunDetail, RunSummary } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
-import { append } from '../../env/lists.js';
 import {
   SAME_TIME_S,
   SEPARATE_COACHES,
@@ -49,14 +48,8 @@ export async function findSharedSeats(
     const shared = sharedSection(one, other, pair.hasSameNumber ? SAME_TIME_S : 0);
     if (shared === undefined) continue;
     const section = `from ${one.stops[shared.from]!.name} to ${one.stops[shared.to]!.name}`;
-    append(
-      byTrains,
-      [one, other]
-        .map(({ run }) => `${run.line} ${run.train}`)
-        .sort()
-        .join(' and '),
-      { pair, section },
-    );
+    const trains = [one, other].map(({ run }) => `${run.line} ${run.train}`).sort();
+    byTrains.getOrInsert(trains.join(' and '), []).push({ pair, section });
   }
   const [findings, doubts]: [Finding[], string[]] = [[], []];
   for (const [subject, dates] of byTrains) {

@@ -96,12 +96,7 @@ function replicasOf(
 ): ReadonlyMap<GroupId, readonly Survivor[]> {
   const found = new Map<GroupId, Survivor[]>();
   for (const { nodeId: node, groups } of nodes)
-    for (const replica of groups) {
-      if (!counts(replica)) continue;
-      const list = found.get(replica.group) ?? [];
-      list.push({ node, replica });
-      found.set(replica.group, list);
-    }
+    for (const replica of groups.filter(counts)) found.getOrInsert(replica.group, []).push({ node, replica });
   for (const list of found.values()) list.sort(furthestFirst);
   return new Map([...found].sort(([a], [b]) => a - b));
 }

@@ -1,6 +1,5 @@
 /** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
 import { LRUCache } from 'lru-cache';
-import { append } from '../../env/lists.js';
 import { contentHash } from '../../rules/trains/plan-hash.js';
 import { areSpeltAlike, classKey } from './class-names.js';
 import {
@@ -62,13 +61,14 @@ export class Fares {
   ) {
     this.lines = new Set([...coveredLines(table, names), ...(isSample ? [] : linesInDoubt(table, names))]);
     for (const name of stationNamesOf(table))
-      for (const { code } of names.station(name).stations) append(this.#namesOf, code, name);
+      for (const { code } of names.station(name).stations) this.#namesOf.getOrInsert(code, []).push(name);
     const idsOf = (line: string): readonly string[] => (line === '' ? [''] : names.lineIds(line));
     for (const pair of table.pairs)
       for (const id of idsOf(pair.line))
-        append(this.#pairs, key(id, pair.from, pair.to, classKey(pair.class)), pair);
+        this.#pairs.getOrInsert(key(id, pair.from, pair.to, classKey(pair.class)), []).push(pair);
     for (const position of table.positions)
-      for (const id of idsOf(position.line)) append(this.#positions, key(id, position.station), position);
+      for (const id of idsOf(position.line))
+        this.#positions.getOrInsert(key(id, position.station), []).push(position);
     this.#stray = strayFares(table, names);
     this.#lineNames = new Map(names.lines.map(({ line, name }) => [line, name]));
     this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));

@@ -77,18 +77,15 @@ export class TimetableNames {
    * name.
    */
   lineIds(text: string): readonly string[] {
-    let ids = this.#lineIds.get(text);
-    if (ids === undefined) {
+    return this.#lineIds.getOrInsertComputed(text, () => {
       const folded = foldName(text);
       const matches = [
         this.lines.filter(({ line }) => line === text),
         this.lines.filter(({ line }) => folded !== '' && foldName(line) === folded),
         this.lines.filter(({ name }) => folded !== '' && foldName(name) === folded),
       ];
-      ids = matches.find((found) => found.length > 0)?.map(({ line }) => line) ?? [];
-      this.#lineIds.set(text, ids);
-    }
-    return ids;
+      return matches.find((found) => found.length > 0)?.map(({ line }) => line) ?? [];
+    });
   }
 }
 

@@ -39,8 +39,7 @@ const palettes = new WeakMap<Brand, Palette>();
 
 /** Returns the colours of a brand, and the shades that are derived from them. */
 export function paletteOf(brand: Brand): Palette {
-  if (!palettes.has(brand)) palettes.set(brand, derivePalette(brand));
-  return palettes.get(brand)!;
+  return palettes.getOrInsertComputed(brand, derivePalette);
 }
 
 function derivePalette({ colors }: Brand): Palette {

@@ -10,7 +10,6 @@ import {
 } from '../../rules/stations/translations.js';
 import { readCities, type Termini } from './cities.js';
 import type { Findings } from './finding.js';
-import { groupBy } from './group-by.js';
 import { callRecord, isStorable, type Translations } from './translations.js';
 import type { FeedParts, FeedTrip } from './trips.js';
 
@@ -89,7 +88,7 @@ function warnOfSharedNames(stations: readonly Station[], findings: Findings): vo
   const shared = stations.flatMap((station) =>
     (catalogue.shown(station).sharedNames ?? []).map((name) => ({ name, code: station.code })),
   );
-  for (const namesakes of groupBy(shared, ({ name }) => [foldName(name)]).values()) {
+  for (const namesakes of Map.groupBy(shared, ({ name }) => foldName(name)).values()) {
     const shown = namesakes.map(({ name, code }) => `${name} (${code})`).join(', ');
     findings.warn(
       'SHARED_NAME',

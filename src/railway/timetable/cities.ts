@@ -149,10 +149,9 @@ async function listedCities(
         `stop ${id} is already in ${listed.get(station.code)}: the row is left out`,
       );
     else {
-      const city = cities.get(name) ?? { main: station, names: [name], stations: [] };
+      const city = cities.getOrInsert(name, { main: station, names: [name], stations: [] });
       city.stations.push(station);
       if (townOf(station.name) === name) city.names.push(...townNames(station));
-      cities.set(name, city);
       listed.set(station.code, name);
     }
   }

@@ -37,10 +37,9 @@ export interface FeedFiles {
  * @throws TimetableError if there is no feed or more than one, or if a file name is ambiguous
  */
 export function feedFiles(paths: readonly string[], where: string): FeedFiles {
-  const folders = new Map<string, string[]>();
   // Skip the hidden and temporary files that macOS and editors create.
-  for (const path of paths.filter((each) => !/(^|\/)(__MACOSX\/|\.|~)/.test(each)))
-    folders.set(folderOf(path), [...(folders.get(folderOf(path)) ?? []), path]);
+  const visible = paths.filter((each) => !/(^|\/)(__MACOSX\/|\.|~)/.test(each));
+  const folders = Map.groupBy(visible, folderOf);
   const folder = findFeedFolder(folders, where);
   const files = folders.get(folder) ?? [];
   const found = new Map<string, string>();

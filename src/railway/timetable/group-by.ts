@@ -8,9 +8,8 @@ export function groupBy<Item, Key>(
   const groups = new Map<Key, Item[]>();
   for (const item of items)
     for (const key of keysOf(item)) {
-      const group = groups.get(key);
-      if (group === undefined) groups.set(key, [item]);
-      else if (group.at(-1) !== item) group.push(item);
+      const group = groups.getOrInsert(key, []);
+      if (group.length === 0 || group.at(-1) !== item) group.push(item);
     }
   return groups;
 }

@@ -391,12 +391,7 @@ class Planner {
 
   #countLine(trip: FeedTrip): void {
     const { line, lineName } = trip.route;
-    const held = this.#lines.get(line) ?? {
-      name: lineName,
-      stations: new Set<string>(),
-      runs: 0,
-    };
-    this.#lines.set(line, held);
+    const held = this.#lines.getOrInsert(line, { name: lineName, stations: new Set(), runs: 0 });
     held.runs += 1;
     for (const { code } of trip.stations) held.stations.add(code);
   }

@@ -16,7 +16,6 @@ import { readTable } from './csv-table.js';
 import { readLanguage } from './feed-language.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
-import { groupBy } from './group-by.js';
 import { readTranslations, type Translations } from './translations.js';
 
 export interface FeedStation {
@@ -154,9 +153,10 @@ function joinNamesakes(platformsOf: Map<Stop, Stop[]>): void {
       ? [{ stop, platforms, code: stop.id, name: stop.name, coordinates }]
       : [];
   });
-  for (const namesakes of groupBy(located, ({ stop }) => [
-    `${foldName(stop.name)}\n${stop.timezone}`,
-  ]).values()) {
+  for (const namesakes of Map.groupBy(
+    located,
+    ({ stop }) => `${foldName(stop.name)}\n${stop.timezone}`,
+  ).values()) {
     const stations: typeof located = [];
     for (const each of namesakes.sort((a, b) => compareText(a.code, b.code))) {
       const station = stations.find((other) => isOneStation(other, each));

@@ -4,7 +4,6 @@
  * errors in it are only warnings.
  */
 
-import { append } from '../../env/lists.js';
 import type { Translation } from '../../rules/stations/translations.js';
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
 import { plural } from '../../text/format.js';
@@ -56,7 +55,7 @@ export class Translations {
 
   /** @param field Empty for a row of the older format, which applies to every field. */
   add(field: Field | '', by: 'record' | 'value', key: string, row: Translation): void {
-    append(this.#rows, `${field} ${by} ${key}`, row);
+    this.#rows.getOrInsert(`${field} ${by} ${key}`, []).push(row);
     this.hasSigns ||= field !== 'stops.stop_name';
   }
 
@@ -118,7 +117,7 @@ export async function readTranslations(feed: FeedSource, findings: Findings): Pr
       language: languageTagOf(row.get('language') || row.get('lang')),
       text,
     });
-    if (fault !== undefined) append(faults, fault, row.line);
+    if (fault !== undefined) faults.getOrInsert(fault, []).push(row.line);
   }
   for (const [fault, lines] of faults) warnOfRows(findings, 'BAD_VALUE', lines, fault);
   return translations;

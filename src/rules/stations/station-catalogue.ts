@@ -146,18 +146,15 @@ export class Catalogue {
 
   /** Adds the fields that only lookups have. They are never stored, because they depend on the date and on all other stations. */
   shown(station: CatalogueStation): CatalogueStation {
-    let shown = this.#shown.get(station.code);
-    if (shown === undefined) {
+    return this.#shown.getOrInsertComputed(station.code, () => {
       const called = (folded: string): CatalogueStation[] =>
         this.#open(this.#codesByFolded.get(folded)).flatMap((code) => this.#stations.get(code) ?? []);
       const sharedNames = station.sharedNames ?? sharedNamesOf(station, called);
       const formerLines = this.#formerLines(station.code);
-      shown = sharedNames.length > 0 ? { ...station, sharedNames } : station;
+      let shown = sharedNames.length > 0 ? { ...station, sharedNames } : station;
       if (formerLines.length > 0) shown = { ...shown, formerLines };
-      if (!this.#isOpen(station.code)) shown = { ...shown, closed: true };
-      this.#shown.set(station.code, shown);
-    }
-    return shown;
+      return this.#isOpen(station.code) ? shown : { ...shown, closed: true };
+    });
   }
 
   /**
@@ -475,10 +472,5 @@ function byPlace(matches: readonly FoundStation[], lineCount: (code: string) => 
 const NONE: ReadonlySet<string> = new Set();
 
 function setIn(sets: Map<string, Set<string>>, key: string): Set<string> {
-  let set = sets.get(key);
-  if (set === undefined) {
-    set = new Set();
-    sets.set(key, set);
-  }
-  return set;
+  return sets.getOrInsertComputed(key, () => new Set());
 }

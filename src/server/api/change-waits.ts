@@ -69,13 +69,12 @@ export class ChangeWaits {
         { retryAfterMs: 1_000 },
       );
     const { machine } = replica;
-    const watched = this.#watched.get(replica) ?? {
+    const watched = this.#watched.getOrInsertComputed(replica, () => ({
       machine,
       waits: new Set(),
       revision: machine.state.revisions.last,
       isStale: this.#isStale(replica),
-    };
-    this.#watched.set(replica, watched);
+    }));
     this.size += 1;
     this.#schedule();
     if (keys !== undefined) this.#listen(replica, watched);

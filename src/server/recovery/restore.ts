@@ -4,7 +4,6 @@
  */
 
 import { fail } from '../../env/invariant.js';
-import { append } from '../../env/lists.js';
 import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
 import { inRange, PLACEMENT_GROUP, plainKey, sellsTickets } from '../../proto/keys.js';
@@ -278,7 +277,7 @@ function firstEntries(
     const command = pb.Command.encode({ requestId, notAfterMs: timeMs + NOT_AFTER_AHEAD_MS_MAX, kvPut });
     const entry = new CommandEntry(format, epoch.rangeVersion);
     entry.add({ caller: 'restore', seller: '' }, command.finish(), false, undefined);
-    append(entries, group, entry.encode({ timeMs, latestMs: 0, nameDigest: false }));
+    entries.getOrInsert(group, []).push(entry.encode({ timeMs, latestMs: 0, nameDigest: false }));
   }
   return entries;
 }

@@ -85,12 +85,10 @@ export class MemoryDisk implements Disk {
     return performer.perform({ kind: 'open', target: name, sync: false, bytes: 0 }, () => {
       this.#requireThere();
       if (this.#open.has(name)) throw new StoreError('LOCKED', `${name} is open already`);
-      let data = this.#engines.get(name);
-      if (data === undefined) {
+      const data = this.#engines.getOrInsertComputed(name, () => {
         if (!options.create) throw new StoreError('NOT_FOUND', `there is no database ${name}`);
-        data = new EngineData();
-        this.#engines.set(name, data);
-      }
+        return new EngineData();
+      });
       this.#open.add(name);
       return new MemoryEngine(name, data, performer, () => this.#open.delete(name));
     });
@@ -100,12 +98,10 @@ export class MemoryDisk implements Disk {
     const performer = this.#performer();
     return performer.perform({ kind: 'open', target: name, sync: false, bytes: 0 }, () => {
       this.#requireThere();
-      let data = this.#files.get(name);
-      if (data === undefined) {
+      const data = this.#files.getOrInsertComputed(name, () => {
         if (!options.create) throw new StoreError('NOT_FOUND', `there is no ${name}`);
-        data = { bytes: new Uint8Array(0), underWay: undefined };
-        this.#files.set(name, data);
-      }
+        return { bytes: new Uint8Array(0), underWay: undefined };
+      });
       return this.#fileOf(name, data, performer);
     });
   }

@@ -46,14 +46,11 @@ export class StateStore {
    * @throws InvariantError
    */
   openGroup(group: GroupId): GroupState {
-    let state = this.#opened.get(group);
-    if (state === undefined) {
+    return this.#opened.getOrInsertComputed(group, () => {
       const meta = this.#live.get(group);
       if (meta === undefined) fail(`group ${group} has no state here`);
-      state = new GroupState(this.parts, meta);
-      this.#opened.set(group, state);
-    }
-    return state;
+      return new GroupState(this.parts, meta);
+    });
   }
 
   /**
@@ -130,12 +127,7 @@ export class StateStore {
    * compared with all existing ones.
    */
   #spansOf(group: GroupId, ranges: readonly KeyRange[]): readonly Span[] {
-    let spans = this.#spans.get(ranges);
-    if (spans === undefined) {
-      spans = ranges.flatMap((range) => ownedSpans(group, range));
-      this.#spans.set(ranges, spans);
-    }
-    return spans;
+    return this.#spans.getOrInsertComputed(ranges, () => ranges.flatMap((range) => ownedSpans(group, range)));
   }
 
   /** Other groups here that own part of the range. */

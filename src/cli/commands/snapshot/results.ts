@@ -2,7 +2,6 @@
 
 import { Option } from '@commander-js/extra-typings';
 import type { Clock } from '../../../env/env.js';
-import { append } from '../../../env/lists.js';
 import type { SaveJob } from '../../../ops/backup/backup-job.js';
 import { type Restored, type RestoreValues, restoreSnapshot } from '../../../ops/backup/restore.js';
 import { type Saved, saveAndRotate, saveSnapshot } from '../../../ops/backup/save.js';
@@ -176,12 +175,12 @@ const describeNumbers = ({ voters, ackQuorum }: Restored['defaults']): string =>
 
 /** Returns one line for each set of groups with the same saved and restored numbers. */
 function describeWeakened(weakened: Restored['weakened']): string[] {
-  const groupsByChange = new Map<string, number[]>();
-  for (const { group, saved, restored } of weakened) {
-    const change = `from ${describeNumbers(saved)} to ${describeNumbers(restored)}`;
-    append(groupsByChange, change, group);
-  }
-  return [...groupsByChange].map(([change, groups]) => {
+  const byChange = Map.groupBy(
+    weakened,
+    ({ saved, restored }) => `from ${describeNumbers(saved)} to ${describeNumbers(restored)}`,
+  );
+  return [...byChange].map(([change, alike]) => {
+    const groups = alike.map(({ group }) => group);
     const more = groups.length - GROUPS_NAMED_MAX;
     const named = `${groups.slice(0, GROUPS_NAMED_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
     return `${groups.length === 1 ? 'group' : 'groups'} ${named} ${change}: join more nodes, then run railkv replication set`;

@@ -1,7 +1,6 @@
 /** Formats the results of an import as text and JSON, with the next step. */
 
 import type { RunKey } from '../../../client/index.js';
-import { groupBy } from '../../../railway/timetable/group-by.js';
 import { describeAmbiguity } from '../../../railway/timetable/match/ambiguity-record.js';
 import {
   describeShared,
@@ -143,7 +142,7 @@ export const renderAmbiguous = ({ ambiguous }: Tally): string =>
 
 /** Lists the first date of each train before the other dates, because those usually repeat it. */
 export function renderShared({ shared }: Pick<Tally, 'shared'>): string {
-  const trains = groupBy(shared, ({ run }) => [`${run.line}\n${run.train}`]);
+  const trains = Map.groupBy(shared, ({ run }) => `${run.line}\n${run.train}`);
   const ordered = [...trains.values()]
     .flatMap((dates) => dates.map((each, at) => ({ each, rank: 2 * at + Number(!needsAction(each)) })))
     .sort((a, b) => a.rank - b.rank);

@@ -155,7 +155,6 @@ const describe = ({ amount, currency, at }: Price): string => `${formatAmount(am
  * that the feed lists first.
  */
 function commonestCurrency(prices: readonly Price[]): string | undefined {
-  const counts = new Map<string, number>();
-  for (const { currency } of prices) counts.set(currency, (counts.get(currency) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0];
+  const byCurrency = Map.groupBy(prices, ({ currency }) => currency);
+  return [...byCurrency].sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
 }

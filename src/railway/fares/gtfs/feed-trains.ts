@@ -4,7 +4,6 @@ import { wholeNumber } from '../../../text/whole-number.js';
 import { readTable } from '../../timetable/csv-table.js';
 import type { FeedSource } from '../../timetable/feed-source.js';
 import type { Findings } from '../../timetable/finding.js';
-import { groupBy } from '../../timetable/group-by.js';
 import type { FeedRoute } from '../../timetable/routes.js';
 import { gtfsTime } from '../../timetable/service-day.js';
 import type { FeedStation } from '../../timetable/stations.js';
@@ -68,7 +67,7 @@ export async function readFeedTrains(
       parts: [{ route, first: 0, last: calls.length - 1 }],
     });
   }
-  const leaving = groupBy(linksOf(trips, await readInSeatTransfers(feed, findings)), ({ from }) => [from]);
+  const leaving = Map.groupBy(linksOf(trips, await readInSeatTransfers(feed, findings)), ({ from }) => from);
   return trips.flatMap((first) => {
     const chains = [{ train: first as FeedTrain, last: first }];
     for (const { train, last } of chains)

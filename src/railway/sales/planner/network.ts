@@ -1,7 +1,6 @@
 /** The trains and stations of all lines, with the changes that the rules allow. Stations are numbered, so that a search uses only arrays. */
 
 import type { TrainSchedule } from '../../../client/index.js';
-import { append } from '../../../env/lists.js';
 import {
   nameKey,
   namesOf,
@@ -52,14 +51,14 @@ export class Network {
     const byName = new Map<string, number[]>();
     const byCity = new Map<string | undefined, number[]>();
     for (const [number, station] of stations.entries()) {
-      for (const name of namesOf(station)) append(byName, name, number);
-      if (station.city !== undefined) append(byCity, station.city, number);
+      for (const name of namesOf(station)) byName.getOrInsert(name, []).push(number);
+      if (station.city !== undefined) byCity.getOrInsert(station.city, []).push(number);
     }
     const partners = new Map<string, string[]>();
     for (const [from, onward] of rowsOf(rules))
       for (const to of onward.keys()) {
-        append(partners, from, to);
-        append(partners, to, from);
+        partners.getOrInsert(from, []).push(to);
+        partners.getOrInsert(to, []).push(from);
       }
     this.numbers = new Map(stations.map(({ code }, number) => [code, number]));
     const named = new Set([...rules.transfers].flatMap(([from, onward]) => [from, ...onward.keys()]));

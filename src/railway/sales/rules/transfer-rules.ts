@@ -127,11 +127,10 @@ export function rowsOf({ transfers }: TransferRules): TransferRules['transfers']
   const rows = new Map<string, Map<string, number | null>>();
   for (const [from, onward] of transfers)
     for (const first of [from, nameKey(from)]) {
-      const times = rows.get(first) ?? new Map<string, number | null>();
+      const times = rows.getOrInsert(first, new Map());
       // The row of a single station keeps equal keys, by which `ruleMs` recognises it.
       for (const [to, ms] of onward)
         for (const second of to === from ? [first] : [to, nameKey(to)]) times.set(second, ms);
-      rows.set(first, times);
     }
   keyedRows.set(transfers, rows);
   return rows;

@@ -42,8 +42,9 @@ export class ServicesMetrics {
     const made = new Map<string, Counter | Gauge>();
     for (const { name, help, value, labels = {} } of this.metrics()) {
       const options = { name, help, labelNames: Object.keys(labels), registers: [registry] };
-      const metric = made.get(name) ?? (name.endsWith('_total') ? new Counter(options) : new Gauge(options));
-      made.set(name, metric);
+      const metric = made.getOrInsertComputed(name, () =>
+        name.endsWith('_total') ? new Counter(options) : new Gauge(options),
+      );
       metric.inc(labels, value);
     }
     return `${await this.#registry.metrics()}${await registry.metrics()}`;

@@ -38,8 +38,7 @@ export class Lanes {
    * times out.
    */
   async run<T>(receiver: string, limit: LaneLimit, work: () => Promise<T>): Promise<T | undefined> {
-    const lane = this.#lanes.get(receiver) ?? { limit, trying: 0, waiting: new Set() };
-    this.#lanes.set(receiver, lane);
+    const lane = this.#lanes.getOrInsertComputed(receiver, () => ({ limit, trying: 0, waiting: new Set() }));
     if (!(await this.#turn(lane))) return undefined;
     try {
       return await work();

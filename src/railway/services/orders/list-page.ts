@@ -108,12 +108,8 @@ export function encodePage({ full, deleted, orders, open, droppedMs, free }: Pag
 }
 
 function countsOf(timesMs: readonly number[]): [number, number][] {
-  const byQuarter = new Map<number, number>();
-  for (const atMs of timesMs) {
-    const quarter = Math.floor(atMs / QUARTER_MS);
-    byQuarter.set(quarter, (byQuarter.get(quarter) ?? 0) + 1);
-  }
-  return [...byQuarter];
+  const byQuarter = Map.groupBy(timesMs, (atMs) => Math.floor(atMs / QUARTER_MS));
+  return Array.from(byQuarter, ([quarter, { length }]) => [quarter, length]);
 }
 
 const timesOf = (pairs: readonly (readonly [number, number])[]): number[] =>

@@ -70,8 +70,7 @@ export class Pricing {
     let last = 0;
     for (const { station } of stops) {
       const name = `${run.line}/${station}`;
-      const first = this.#firstSeen.get(name) ?? this.#lookups;
-      this.#firstSeen.set(name, first);
+      const first = this.#firstSeen.getOrInsert(name, this.#lookups);
       last = Math.max(last, first);
     }
     return last;

@@ -61,8 +61,7 @@ export class SoldOutJourneys {
   /** Returns the run from a read that began after this call, and that concurrent callers share. */
   async freshRead(run: RunKey): Read {
     const key = runKey(run);
-    const reads = this.#reads.get(key) ?? new SharedCall(() => this.#read(run));
-    this.#reads.set(key, reads);
+    const reads = this.#reads.getOrInsertComputed(key, () => new SharedCall(() => this.#read(run)));
     try {
       return await reads.run();
     } finally {

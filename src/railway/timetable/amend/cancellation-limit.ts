@@ -80,9 +80,7 @@ export async function exceededDays(
 ): Promise<DayLosses[]> {
   const losing = changes.filter(isIrreversible).map(({ run }) => run);
   const days: DayLosses[] = [];
-  for (const date of new Set(losing.map((run) => run.date))) {
-    const ofDate = losing.filter((run) => run.date === date);
+  for (const [date, ofDate] of Map.groupBy(losing, (run) => run.date))
     days.push(await countLosses(tickets, date, published.get(date) ?? [], ofDate));
-  }
   return days.filter(exceedsLimit);
 }

@@ -3,7 +3,6 @@
 import type { RailkvClient, RunKey } from '../../../client/index.js';
 import type { RecordKeys } from '../../../rules/trains/ambiguous-trains.js';
 import { AMBIGUOUS_KEYS, readAmbiguous, SHARED_SEATS_KEYS } from '../../../rules/trains/ambiguous-trains.js';
-import { groupBy } from '../group-by.js';
 import type { Ambiguity } from './match-date.js';
 import type { MatchedFeed } from './match-feed.js';
 import { describeShared, needsAction } from './portion-report.js';
@@ -42,7 +41,7 @@ export async function replaceRecords(
   isOutdated: (line: string, date: string) => boolean,
 ): Promise<void> {
   const stored = await readAmbiguous(kv.scan({ ...keys, read: 'linearizable' }));
-  const wanted = groupBy(runs, ({ run }) => [`${keys.from}${run.date}/${run.line}`]);
+  const wanted = Map.groupBy(runs, ({ run }) => `${keys.from}${run.date}/${run.line}`);
   for (const [key, [first, ...others]] of wanted) {
     if (first === undefined) continue;
     const { line, date } = first.run;

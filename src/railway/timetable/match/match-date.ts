@@ -317,8 +317,7 @@ export class DateMatcher {
   }
 
   #hasPlan({ planHash: present, publishedHash }: RunSummary, train: FeedRun): boolean {
-    const hashes = this.#hashes.get(train) ?? [];
-    this.#hashes.set(train, hashes);
+    const hashes = this.#hashes.getOrInsert(train, []);
     return [train.plan.coaches, ...this.#layouts].some((coaches, at) => {
       hashes[at] ??= planHash({ ...train.plan, coaches });
       return hashes[at] === present || hashes[at] === publishedHash;

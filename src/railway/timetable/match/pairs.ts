@@ -1,5 +1,4 @@
 /** Builds a one-to-one assignment between the items of a feed and those of the cluster, without ever choosing between equals. */
-import { groupBy } from '../group-by.js';
 
 export interface Candidate<Feed, Published> {
   readonly feed: Feed;
@@ -31,8 +30,8 @@ export class Pairs<Feed, Published> {
     costOf: (candidate: C) => number = () => 0,
   ): C[] {
     for (let open = this.open(candidates); ; open = this.open(open)) {
-      const byFeed = groupBy(open, ({ feed }) => [feed]);
-      const byPublished = groupBy(open, ({ published }) => [published]);
+      const byFeed = Map.groupBy(open, ({ feed }) => feed);
+      const byPublished = Map.groupBy(open, ({ published }) => published);
       const beats = (one: C, rivals: readonly C[] = []): boolean =>
         rivals.every((rival) => rival === one || costOf(rival) > 2 * costOf(one));
       const clear = open.filter(

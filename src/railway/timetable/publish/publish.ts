@@ -21,7 +21,6 @@ import { addDays } from '../../../rules/dates.js';
 import type { StationTransfer } from '../../../rules/stations/station-transfers.js';
 import { matchesTrain } from '../../../rules/trains/train-names.js';
 import { dateIn } from '../../../text/time-zones.js';
-import { groupBy } from '../group-by.js';
 import { recordAmbiguous } from '../match/ambiguity-record.js';
 import { mayReplace } from '../match/match-date.js';
 import type { MatchedFeed } from '../match/match-feed.js';
@@ -100,7 +99,7 @@ class Publication {
       this.#tally.transfersLeftOut = leftOut;
       this.#tally.removed = removed;
       if (!isDryRun) await this.#registerLines(feed, lists);
-      for (const [date, runs] of groupBy(feed.published, ({ run }) => [run.date]))
+      for (const [date, runs] of Map.groupBy(feed.published, ({ run }) => run.date))
         this.#tally.days.set(date, runs);
       for (const each of feed.ambiguous) this.#tally.ambiguous.push(each);
       await this.#coverRuns(feed);

@@ -3,7 +3,6 @@ import { type RailkvClient, RailkvError, type RunKey, type RunPlan } from '../..
 import { compareText } from '../../../env/sorted.js';
 import { hasAddedRun, roomOfRun } from '../../../rules/orders/rooms.js';
 import { dateIn } from '../../../text/time-zones.js';
-import { groupBy } from '../group-by.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import type { Retry } from '../match/published.js';
 import { nameOf } from './published-runs.js';
@@ -39,7 +38,7 @@ export async function coverRuns(
       missed.push({ room: room.id, run });
   }
   missed.sort((a, b) => compareText(nameOf(a.run), nameOf(b.run)));
-  for (const [room, additions] of groupBy(missed, (each) => [each.room])) {
+  for (const [room, additions] of Map.groupBy(missed, (each) => each.room)) {
     const runs = additions.map(({ run }) => run);
     try {
       await retry(() => client.rooms.cover(room, runs));

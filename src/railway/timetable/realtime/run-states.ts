@@ -4,7 +4,6 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RunKey } from '../../../client/index.js';
-import { append } from '../../../env/lists.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { groupBy } from '../group-by.js';
 import { NEAR_S } from '../match/similarity.js';
@@ -59,7 +58,7 @@ export class TripIndex {
   constructor(readonly timetable: TimetablePlan) {
     for (const trip of timetable.trips()) {
       this.lines.add(trip.planned.run.line);
-      append(this.#byId, trip.id, trip);
+      this.#byId.getOrInsert(trip.id, []).push(trip);
     }
     this.#parts = groupBy([...this.#byId.values()].flat(), ({ planned, part }) =>
       part ? [nameOf(planned.run)] : [],

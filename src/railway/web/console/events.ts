@@ -39,9 +39,7 @@ function groupChanges(before: ClusterStatus, after: ClusterStatus): Change[] {
   const found = new Map<string, { readonly tone: Change['tone']; readonly groups: number[] }>();
   for (const { group, leader, members } of after.view.groups) {
     const add = (text: string, tone: Change['tone']): void => {
-      const entry = found.get(text) ?? { tone, groups: [] };
-      entry.groups.push(group);
-      found.set(text, entry);
+      found.getOrInsert(text, { tone, groups: [] }).groups.push(group);
     };
     const old = earlier.get(group);
     if (old === undefined) {

@@ -222,10 +222,8 @@ export class FareMirror {
   #store(runs: readonly PricedRun[], known: readonly (RunFares | undefined)[], response: FareTables): void {
     const edition = response.contentHash;
     const texts = new Map<TripFares, string>();
-    const textOf = (fares: TripFares): string => {
-      if (!texts.has(fares)) texts.set(fares, JSON.stringify(fares));
-      return texts.get(fares)!;
-    };
+    const textOf = (fares: TripFares): string =>
+      texts.getOrInsertComputed(fares, () => JSON.stringify(fares));
     for (const [at, sent] of response.tables.entries()) {
       const run = runs[at]!;
       const hash = response.hashes[at] ?? '';

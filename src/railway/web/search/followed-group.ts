@@ -197,7 +197,6 @@ export class FollowedGroup {
   }
 
   #line(line: string): LineRuns {
-    if (!this.lines.has(line)) this.lines.set(line, new LineRuns(this));
-    return this.lines.get(line)!;
+    return this.lines.getOrInsertComputed(line, () => new LineRuns(this));
   }
 }

@@ -5,7 +5,6 @@
 
 import type { RunAvailability, RunKey, TrainSchedule, TripFares } from '../../../client/index.js';
 import { hasFare } from '../../../client/itineraries/leg-check.js';
-import { append } from '../../../env/lists.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
 import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { pairAt, TABLE_STOPS_MAX } from '../../../rules/trains/stop-pairs.js';
@@ -64,7 +63,7 @@ class Day implements DaySeats {
     private readonly runs: DayIndex['runs'],
     private readonly needsFares: boolean,
   ) {
-    for (const [at, { schedule }] of runs.entries()) append(this.#byTrain, schedule.train, at);
+    for (const [at, { schedule }] of runs.entries()) this.#byTrain.getOrInsert(schedule.train, []).push(at);
     this.#fares = runs.map(() => undefined);
     this.least = new Uint8Array(runs.length).fill(PASSENGERS_MAX);
     this.most = this.least.slice();

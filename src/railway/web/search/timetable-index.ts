@@ -51,8 +51,7 @@ export class TimetableIndex {
       for (const stop of stops) for (const days of daysAround(stop)) offsets.add(-days);
     for (const schedule of timetable.schedules) {
       for (const date of schedule.dates) dates.add(date);
-      if (!this.#schedules.has(schedule.line)) this.#schedules.set(schedule.line, []);
-      this.#schedules.get(schedule.line)?.push(schedule);
+      this.#schedules.getOrInsert(schedule.line, []).push(schedule);
     }
     this.dates = [...dates].sort();
     this.offsets = [...offsets];
@@ -76,8 +75,7 @@ export class TimetableIndex {
   }
 
   datesOf(line: string): LineDates {
-    if (!this.#lineDates.has(line)) this.#lineDates.set(line, datesOf(this.schedulesOf(line)));
-    return this.#lineDates.get(line)!;
+    return this.#lineDates.getOrInsertComputed(line, () => datesOf(this.schedulesOf(line)));
   }
 
   #lookUp(text: string): NamedPlace {

@@ -27,8 +27,7 @@ export class LeadershipLog {
     if (led !== undefined && (!isLeader || led !== term)) {
       this.#led.delete(group);
       const why = whyLost(replica, led);
-      const lost: Terms = this.#lost.get(why) ?? new Map();
-      this.#lost.set(why, lost.set(group, led));
+      this.#lost.getOrInsert(why, new Map()).set(group, led);
     }
     if (!isLeader || led === term) return;
     this.#led.set(group, term);

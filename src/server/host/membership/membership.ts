@@ -180,9 +180,7 @@ export class Membership {
     const put = (group: GroupId, replica: ReplicaId, nodes: Iterable<string>): void => {
       for (const node of new Set(nodes)) {
         if (node === this.node.config.nodeId) continue;
-        const names = questions.get(node) ?? [];
-        names.push({ group, replicaId: replica });
-        questions.set(node, names);
+        questions.getOrInsert(node, []).push({ group, replicaId: replica });
       }
     };
     for (const replica of this.node.host.replicas()) {

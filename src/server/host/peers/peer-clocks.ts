@@ -38,8 +38,7 @@ export class PeerClocks {
 
   /** Records the time in a peer's heartbeat that has arrived at `nowMs` on our monotonic clock. */
   record(nodeId: string, peerWallMs: number, nowMs: number): void {
-    const samples = this.#samples.get(nodeId) ?? [];
-    this.#samples.set(nodeId, samples);
+    const samples = this.#samples.getOrInsert(nodeId, []);
     if (samples.push(peerWallMs - nowMs) > SAMPLES) samples.shift();
     this.#step.accept(nowMs, this.clock.wallMs());
   }

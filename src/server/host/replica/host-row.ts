@@ -12,9 +12,7 @@ const decoded = new WeakMap<Uint8Array, pb.GroupHostRow.$Properties>();
 /** Decodes each row once, because every purchase reads it. */
 export function hostRowOf({ host }: Pick<GroupMeta, 'host'>): pb.GroupHostRow.$Properties {
   if (host.length === 0) return {};
-  const row = decoded.get(host) ?? pb.GroupHostRow.decode(host);
-  decoded.set(host, row);
-  return row;
+  return decoded.getOrInsertComputed(host, () => pb.GroupHostRow.decode(host));
 }
 
 /** Returns the encoded row with some of its fields replaced. */

@@ -31,16 +31,12 @@ export class DigestTally {
   constructor(private readonly own: ReplicaId) {}
 
   add(replica: ReplicaId, index: LogIndex, digest: Digest): void {
-    let position = this.#digests.get(index);
-    if (position === undefined) {
-      if (this.#digests.size >= POSITIONS_MAX) {
-        const oldest = Math.min(...this.#digests.keys());
-        if (index < oldest) return;
-        this.#digests.delete(oldest);
-      }
-      position = new Map();
-      this.#digests.set(index, position);
+    if (!this.#digests.has(index) && this.#digests.size >= POSITIONS_MAX) {
+      const oldest = Math.min(...this.#digests.keys());
+      if (index < oldest) return;
+      this.#digests.delete(oldest);
     }
+    const position = this.#digests.getOrInsert(index, new Map());
     position.set(replica, formatDigest(digest));
   }
 

@@ -9,7 +9,6 @@
  * sales, linearizable reads or snapshots until a majority forms, because it could otherwise spread corrupt data.
  */
 
-import { append } from '../../../env/lists.js';
 import type { pb } from '../../../proto/index.js';
 import { ROWS_FORMAT } from '../../../proto/versions.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
@@ -149,7 +148,7 @@ export class Digests {
     if (last === undefined) return;
     for (const { replica: member, node } of replica.members.values()) {
       if (member === replica.id) continue;
-      append(this.#unsentReports, node, last);
+      this.#unsentReports.getOrInsert(node, []).push(last);
     }
   }
 

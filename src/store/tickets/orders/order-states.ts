@@ -127,8 +127,7 @@ const BY_STATE = new Map<OrderEvent, Map<number, Rule['next']>>();
 
 for (const { on, tickets, money, next } of RULES)
   for (const happening of on) {
-    const found = BY_STATE.get(happening) ?? new Map<number, Rule['next']>();
-    BY_STATE.set(happening, found);
+    const found = BY_STATE.getOrInsert(happening, new Map());
     for (const state of tickets.flatMap((ticket) => money.map((each) => stateOf(ticket, each))))
       if (!found.has(state)) found.set(state, next);
   }

@@ -21,9 +21,7 @@ const scheduleIds = new WeakMap<Pattern, string>();
 
 /** The id depends only on the stops and the time zone, so all replicas agree on it. */
 export function scheduleIdOf(pattern: Pattern): string {
-  const id = scheduleIds.get(pattern) ?? contentHash(Buffer.from(pattern.identity));
-  scheduleIds.set(pattern, id);
-  return id;
+  return scheduleIds.getOrInsertComputed(pattern, () => contentHash(Buffer.from(pattern.identity)));
 }
 
 export function timetablePage(

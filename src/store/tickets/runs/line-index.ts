@@ -5,7 +5,6 @@
  */
 
 import { fail } from '../../../env/invariant.js';
-import { append } from '../../../env/lists.js';
 import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
 import { isCalled } from '../../../rules/trains/train-names.js';
@@ -143,8 +142,9 @@ export class LineIndex {
     this.trains.set(name, train);
     this.#sorted = undefined;
     for (const number of new Set([name, ...numbersOf(name)])) {
-      append(this.#byNumber, number, train);
-      this.#byNumber.get(number)?.sort(byName); // by name, because the order of publication is lost in a restart
+      const trains = this.#byNumber.getOrInsert(number, []);
+      trains.push(train);
+      trains.sort(byName); // by name, because the order of publication is lost in a restart
     }
     return train;
   }

@@ -1,6 +1,5 @@
 /** Shows problems with their remedies. The console changes nothing itself, so a remedy offers commands to copy. */
 import { html } from 'hono/html';
-import { append } from '../../../../env/lists.js';
 import type { Finding } from '../../../../health/doctor/finding.js';
 import { needsAttention } from '../../../../health/problems.js';
 import { type Passage, splitCommands } from '../../../../text/suggested-commands.js';
@@ -38,12 +37,8 @@ export function remedy(next: string): Html {
 export type Alike = readonly [Finding, ...Finding[]];
 
 export function groupAlike(problems: readonly Finding[]): Alike[] {
-  const found = new Map<string, [Finding, ...Finding[]]>();
-  for (const problem of problems) {
-    const key = `${problem.kind} ${problem.next}`;
-    append(found, key, problem);
-  }
-  return [...found.values()];
+  const alike = Map.groupBy(problems, ({ kind, next }) => `${kind} ${next}`);
+  return [...alike.values()] as [Finding, ...Finding[]][];
 }
 
 /**

@@ -47,16 +47,14 @@ const rowsOfStatus = new WeakMap<ClusterStatus, readonly MapRow[]>();
 
 /** Returns a row for each group, the worst first. */
 export function mapRows(status: ClusterStatus): readonly MapRow[] {
-  const known = rowsOfStatus.get(status);
-  if (known !== undefined) return known;
-  const running = ifAvailable(status.placement)?.running ?? [];
-  const moves = new Map(running.filter((move) => !isOfNode(move)).map((move) => [move.group ?? 0, move]));
-  const silent = new Set(status.view.nodes.flatMap((view) => (view.status ? [] : view.node.nodeId)));
-  const rows = status.view.groups
-    .map((view) => rowOf(view, moves.get(view.group), silent))
-    .sort((a, b) => a.rank - b.rank || a.view.group - b.view.group);
-  rowsOfStatus.set(status, rows);
-  return rows;
+  return rowsOfStatus.getOrInsertComputed(status, () => {
+    const running = ifAvailable(status.placement)?.running ?? [];
+    const moves = new Map(running.filter((move) => !isOfNode(move)).map((move) => [move.group ?? 0, move]));
+    const silent = new Set(status.view.nodes.flatMap((view) => (view.status ? [] : view.node.nodeId)));
+    return status.view.groups
+      .map((view) => rowOf(view, moves.get(view.group), silent))
+      .sort((a, b) => a.rank - b.rank || a.view.group - b.view.group);
+  });
 }
 
 function rowOf(
