@@ -79,7 +79,6 @@ export const DISRUPTIONS_ENTRY_FORMAT = 19;
 export const TTL_ENTRY_FORMAT = 20;
 export const PARTIES_ENTRY_FORMAT = 21;
 export const AISLES_ENTRY_FORMAT = 22;
-export const SELLERS_ENTRY_FORMAT = 22;
 export const SWEEPS_ENTRY_FORMAT = 22;
 export const LIST_SWAPS_ENTRY_FORMAT = 22;
 export const BOOKS_ENTRY_FORMAT = 23;
@@ -111,7 +110,6 @@ export const ENTRY_FORMAT_MAX = 23;
  * - 17: the commands of level 32.
  */
 export const LOWERING_PLACEMENT_FORMAT = 15;
-export const REDRAWING_PLACEMENT_FORMAT = 16;
 export const PLACEMENT_FORMAT = 17;
 
 /** Returns which rules hold in a format, given the first format of each rule. */

@@ -19,7 +19,6 @@ const FIRST_FORMAT_OF = {
   setsTimeBack: versions.TIME_ENTRY_FORMAT,
   /** Several new orders of a run are stored in one row. */
   sharesRows: versions.SHARED_ROWS_ENTRY_FORMAT,
-  hasPurchaseColumns: versions.COLUMNS_ENTRY_FORMAT,
   /** Purchases have prices, and the entry states whether orders record their changes. */
   hasLedger: versions.LEDGER_ENTRY_FORMAT,
   usesKeyTree: versions.KEY_RANGES_ENTRY_FORMAT,
@@ -28,14 +27,11 @@ const FIRST_FORMAT_OF = {
   /** A hold cannot be confirmed or begin a payment once its train has left. */
   refusesDepartedHolds: versions.TERMS_ENTRY_FORMAT,
   countsRevisions: versions.REVISIONS_ENTRY_FORMAT,
-  hasLinks: versions.LINKS_ENTRY_FORMAT,
   /** A group that several lines share stores the removal mark of orders by line. */
   marksRemovalsByLine: versions.SHARED_GROUPS_ENTRY_FORMAT,
   storesTtls: versions.TTL_ENTRY_FORMAT,
   /** The index of a line stores the opening times of its runs. */
   indexesOpenings: versions.TTL_ENTRY_FORMAT,
-  /** An order stores who sold it, and an entry states which commands come from a confined agency. */
-  storesSellers: versions.SELLERS_ENTRY_FORMAT,
   sweepsKeys: versions.SWEEPS_ENTRY_FORMAT,
   /** A compare-and-set that writes a buyer's list leaves no request record. */
   omitsListRecords: versions.LIST_SWAPS_ENTRY_FORMAT,

@@ -26,7 +26,7 @@ import { cut } from './testing/cut.js';
 import { put } from './testing/key-group.js';
 import { DEPARTURE_MS, hold, pay, wait } from './testing/linked-orders.js';
 import { journeysOfARun, livesOfAnOrder, livesOfARun, randomEntries } from './testing/random-entries.js';
-import { entryWriter } from './testing/released-entry.js';
+import { oldWriter } from './testing/released-entry.js';
 import { encodeEntry, Replica, type Sent, WHOLE_RANGE } from './testing/replica.js';
 
 /** The hashes by format. Format 0 is an entry without that field. Never edit one to make the test pass. */
@@ -153,7 +153,7 @@ function playScript(log: HashedLog): void {
     setSaleTimes({ opensMs: [T0] }, { requestId: 't' }),
   );
   send(T0, hold('party', { passengers: ['a', 'b', 'c', 'd'] }), wait('waits'), hold('far', { to: 70 }));
-  const old = entryWriter(log.format, 1);
+  const old = oldWriter(log.format, 1);
   const cancel = pb.Command.encode(follow('cancel', 'waits', { requestId: 'old' })).finish();
   old.add({ caller: 'ann', seller: '' }, cancel, false, undefined, true);
   log.apply(old.encode({ timeMs: T0, latestMs: 0, nameDigest: false }));

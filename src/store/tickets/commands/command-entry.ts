@@ -28,34 +28,30 @@ export interface Sender {
 
 export class CommandEntry {
   readonly #commands: pb.EnvelopedCommand.$Properties[] = [];
-  readonly #purchases: PurchaseColumns;
+  readonly #purchases = new PurchaseColumns();
   /** The last caller that passed validation. It is cached because a caller's purchases usually arrive together. */
   #validCaller = '';
 
+  /** @param format the format of the floor, or a newer one */
   constructor(
     private readonly format: number,
     private readonly rangeVersion: number,
-  ) {
-    this.#purchases = new PurchaseColumns(format);
-  }
+  ) {}
 
   /**
    * @param bytes the encoded command as it was received
    * @param purchase the decoded and validated command if it is a purchase, otherwise undefined
-   * @param predatesLinks see `DecodedCommand`
    */
   add(
     sender: Sender,
     bytes: Uint8Array,
     maybeDone: boolean,
     purchase: pb.Command.$Properties | undefined,
-    predatesLinks = false,
   ): void {
     const { rangeVersion } = this;
-    const rules = rulesOf(this.format);
     const purchases = this.#purchases;
     const { caller, seller } = sender;
-    const soldBy = (rules.storesSellers && purchase?.purchase && sender.soldBy) || '';
+    const soldBy = (purchase?.purchase && sender.soldBy) || '';
     // The columnar encoding has no fields for chosen seats, passenger kinds, links, waiting times, corrections and external sales.
     if (
       purchase?.purchase &&
@@ -63,7 +59,6 @@ export class CommandEntry {
       !usesLinks(purchase.purchase) &&
       !purchase.purchase.corrects &&
       !purchase.purchase.external &&
-      rules.hasPurchaseColumns &&
       this.#isValid(caller)
     ) {
       purchases.add({ caller, seller, soldBy }, maybeDone, purchase, bytes);
@@ -73,9 +68,8 @@ export class CommandEntry {
     // The field is omitted when it is empty, so that such commands are encoded exactly as older versions encode them.
     if (seller !== '') command.seller = seller;
     if (soldBy !== '') command.soldBy = soldBy;
-    if (sender.isConfined && rules.storesSellers) command.isConfined = true;
-    if (maybeDone && rules.setsTimeBack) command.maybeDone = true;
-    if (predatesLinks && rules.hasLinks) command.predatesLinks = true;
+    if (sender.isConfined) command.isConfined = true;
+    if (maybeDone) command.maybeDone = true;
     if (purchases.count > 0) command.place = purchases.count;
     this.#commands.push(command);
   }
@@ -89,7 +83,7 @@ export class CommandEntry {
     readonly timeMs: number;
     readonly latestMs: number;
     readonly nameDigest: boolean;
-    /** Whether orders record their changes so that buyers can be notified. Entries of older formats ignore it. */
+    /** Whether orders record their changes so that buyers can be notified. */
     readonly notes?: boolean;
   }): Uint8Array {
     const { format, rangeVersion } = this;

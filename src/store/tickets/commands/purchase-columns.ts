@@ -38,9 +38,6 @@ export class PurchaseColumns {
   readonly #preference: string[] = [];
   readonly #fare: number[] = [];
 
-  /** @param format the format of the entry */
-  constructor(private readonly format: number) {}
-
   get count(): number {
     return this.#requestId.length;
   }
@@ -82,7 +79,7 @@ export class PurchaseColumns {
     const bucket = runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? '');
     const byStops = kept(this.#journeysByRun, bucket, () => new Map<number, number[]>());
     const positions = kept(byStops, (fromStop ?? 0) * STOPS_MAX + (toStop ?? 0), (): number[] => []);
-    const terms = termsIn(this.format, of);
+    const terms = termsOf(of);
     for (const position of positions) {
       const known = this.#journeys[position]!;
       if (isSame(known, of) && isSameTerms(known.refundTerms, terms)) return position;
@@ -129,9 +126,7 @@ function kept<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Va
 
 const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => each === value) ? [] : column);
 
-/** The refund terms of a purchase, or null in an entry format that does not have them. */
-const termsIn = (format: number, { refundTerms }: pb.Purchase.$Properties): Uint8Array | null =>
-  refundTerms?.length && rulesOf(format).hasRefundTerms ? refundTerms : null;
+const termsOf = ({ refundTerms }: pb.Purchase.$Properties) => (refundTerms?.length ? refundTerms : null);
 
 /** The fields of a purchase that many purchases share: all except the passengers, the fares and the hold time. */
 const journeyOf = (of: pb.Purchase.$Properties, refundTerms: Uint8Array | null): pb.Purchase.$Properties => ({
@@ -191,7 +186,7 @@ export function readPurchases(decoded: pb.Purchases.$Properties, format: number)
     if (of.currency && rulesOf(format).hasLedger) {
       purchase.fares = passengers.map((_, each) => fare[first + each] ?? 0);
       purchase.currency = of.currency;
-      purchase.refundTerms = termsIn(format, of);
+      purchase.refundTerms = rulesOf(format).hasRefundTerms ? termsOf(of) : null;
     }
     const command = { requestId, notAfterMs: valid(columns.notAfterMs[at]), purchase };
     valid(partyProblem(purchase) === undefined ? command : undefined);

@@ -13,12 +13,22 @@ const CALLER = new RegExp(`^\\P{Cs}{0,${CALLER_LENGTH_MAX}}$`, 'u');
 
 type Writer = Pick<CommandEntry, 'add' | 'encode'>;
 
+interface OldWriter extends Writer {
+  /** @param predatesLinks see `DecodedCommand` */
+  add(...command: [...Parameters<Writer['add']>, predatesLinks?: boolean]): void;
+}
+
 /** Returns the writer of a format, which is the nodes' own for the formats that they still write. */
 export function entryWriter(format: number, rangeVersion: number): Writer {
   if (format >= FIRST_FORMAT_OF.sellers) return new CommandEntry(format, rangeVersion);
+  return oldWriter(format, rangeVersion);
+}
+
+/** Returns a writer that stores no sellers. Unlike the nodes' own, it can mark a command as predating links. */
+export function oldWriter(format: number, rangeVersion: number): OldWriter {
   const has = (field: keyof typeof FIRST_FORMAT_OF): boolean => format >= FIRST_FORMAT_OF[field];
   const commands: pb.EnvelopedCommand.$Properties[] = [];
-  const columns = new PurchaseColumns(FIRST_FORMAT_OF.sellers);
+  const columns = new PurchaseColumns();
   return {
     add({ caller, seller }, bytes, maybeDone, decoded, predatesLinks = false) {
       const purchase = decoded?.purchase;
