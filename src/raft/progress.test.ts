@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Progress } from './progress.js';
 
 function progress(match = 0, next = match + 1): Progress {
-  const fresh = new Progress(2, next, false, 2, 1_000);
+  const fresh = new Progress(2, next, 2, 1_000);
   fresh.reset(next, match);
   return fresh;
 }

@@ -34,22 +34,15 @@ export class Progress {
   appendsPaused = false;
   /** True while sending waits for the host to fetch entries that are not in memory. */
   awaitingEntries = false;
-  learner: boolean;
+  learner = false;
   /** The highest ReadIndex sequence number ("read position") that the replica has echoed in a heartbeat response. */
   readAck = 0;
   /** True if the replica has forwarded a read since the last quorum check. It then gets every commit index immediately. */
   servesReads = false;
 
-  constructor(
-    id: ReplicaId,
-    next: LogIndex,
-    learner: boolean,
-    maxInflight: number,
-    maxInflightBytes: number,
-  ) {
+  constructor(id: ReplicaId, next: LogIndex, maxInflight: number, maxInflightBytes: number) {
     this.id = id;
     this.next = next;
-    this.learner = learner;
     this.inflights = new Inflights(maxInflight, maxInflightBytes);
   }
 

@@ -54,7 +54,7 @@ export class Tracker {
     const byId = new Map<ReplicaId, Progress>();
     for (const id of [...voterIds, ...learners]) {
       const known = this.byId.get(id);
-      const progress = known ?? new Progress(id, next, false, this.#maxInflight, this.#maxInflightBytes);
+      const progress = known ?? new Progress(id, next, this.#maxInflight, this.#maxInflightBytes);
       // A new replica starts as active, or the next quorum check could depose the leader before the replica had time to respond.
       if (known === undefined) progress.recentActive = true;
       progress.learner = learners.includes(id);

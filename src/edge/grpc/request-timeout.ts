@@ -85,10 +85,6 @@ export class RequestTimeout {
     if (typeof base === 'object' && base !== null) this.#untrack(base);
   }
 
-  get waiting(): number {
-    return this.#pending.size;
-  }
-
   /** Fails the calls that have waited longer than `limitMs`. It must be called periodically. */
   sweep(): void {
     const oldestMs = this.nowMs() - this.limitMs;

@@ -70,18 +70,6 @@ export class RangeMap<Value> {
     return true;
   }
 
-  /** Replaces the value of exactly this range. */
-  set(range: KeyRange, value: Value): void {
-    const entry = this.#ranges[this.#lastStartingAtOrBefore(range.start)];
-    if (
-      entry === undefined ||
-      compareKeys(entry.range.start, range.start) !== 0 ||
-      compareEnds(entry.range.end, range.end) !== 0
-    )
-      fail('cannot set the value of a range that is not in the map');
-    entry.value = value;
-  }
-
   /** Removes the range that starts at `start`. Returns false if there is none. */
   delete(start: Uint8Array): boolean {
     const at = this.#lastStartingAtOrBefore(start);
@@ -119,11 +107,6 @@ export class RangeMap<Value> {
   /** All values in key order. */
   values(): Value[] {
     return this.#ranges.map((entry) => entry.value);
-  }
-
-  /** All ranges in key order. */
-  ranges(): KeyRange[] {
-    return this.#ranges.map((entry) => entry.range);
   }
 
   #lastStartingAtOrBefore(key: Uint8Array): number {

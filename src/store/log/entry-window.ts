@@ -23,10 +23,6 @@ export class EntryWindow {
 
   constructor(private first: LogIndex) {}
 
-  get firstIndex(): LogIndex {
-    return this.first;
-  }
-
   /** `firstIndex - 1` if the window is empty. */
   get lastIndex(): LogIndex {
     return this.first + this.#entries.length - 1;

@@ -4,6 +4,7 @@ import { FileError } from '../../../text/file-error.js';
 import { readSource } from '../publish/source.js';
 import { writeFeed } from '../testing/feeds.js';
 import { defaultLayouts, parseLayouts } from './layout-file.js';
+import type { SeatLayout } from './seat-layouts.js';
 import { trainPattern } from './train-pattern.js';
 
 const asked = (train: string, line = 'jinghu', route = line) => ({ line, route, train });
@@ -22,6 +23,13 @@ function diagnostics(text: string): readonly string[] {
   return [];
 }
 
+function seatsByClass(coaches: SeatLayout['coaches']): Record<string, number> {
+  const seats: Record<string, number> = {};
+  for (const { class: name, rows, letters, missing = [] } of coaches)
+    seats[name] = (seats[name] ?? 0) + rows * letters.length - missing.length;
+  return seats;
+}
+
 describe('the default layouts', () => {
   it('seat long-distance trains of three digits in sixteen coaches, other trains in eight', () => {
     const layouts = defaultLayouts();
@@ -33,7 +41,7 @@ describe('the default layouts', () => {
 
   it('have the seats the file says they have', () => {
     const layouts = [...defaultLayouts().layouts.values()];
-    expect(layouts.map((layout) => Object.fromEntries(layout.seatsByClass))).toEqual([
+    expect(layouts.map((layout) => seatsByClass(layout.coaches))).toEqual([
       { business: 24, first: 112, second: 1045 },
       { business: 24, first: 56, second: 475 },
     ]);
@@ -65,7 +73,7 @@ rules:
     expect(layouts.layoutOf(asked('D1'))).toBeUndefined();
     const b = layouts.layouts.get('b');
     expect(b?.coaches.map((coach) => coach.number)).toEqual([2, 3, 4]);
-    expect(b?.seatsByClass.get('first')).toBe(15);
+    expect(seatsByClass(b?.coaches ?? [])).toMatchObject({ first: 15 });
   });
 });
 

@@ -31,7 +31,7 @@ export interface SeatLayouts {
   unusedRules(): string[];
 }
 
-const NO_SEATS: SeatLayout = { name: '', coaches: [], seatsByClass: new Map() };
+const NO_SEATS: SeatLayout = { name: '', coaches: [] };
 
 /** Fits every train, and has no seats. It is for reading a feed whose trains are only matched, and not published. */
 export const ANY_LAYOUT: SeatLayouts = {
@@ -48,7 +48,6 @@ export interface SeatLayout {
   readonly name: string;
   /** All runs with this layout share the array, so it must not be modified. */
   readonly coaches: readonly Coach[];
-  readonly seatsByClass: ReadonlyMap<string, number>;
 }
 
 const ROWS_MAX = 99;
@@ -204,10 +203,5 @@ function seatLayout(name: string, value: z.output<typeof layout>): SeatLayout {
       windows: kind.windows ?? '',
       aisles: kind.aisles ?? '',
     }));
-  const seatsByClass = new Map<string, number>();
-  for (const { class: seatClass, rows, letters: all, missing } of coaches) {
-    const seats = rows * all.length - missing.length;
-    seatsByClass.set(seatClass, (seatsByClass.get(seatClass) ?? 0) + seats);
-  }
-  return { name, coaches, seatsByClass };
+  return { name, coaches };
 }

@@ -60,10 +60,6 @@ export class ReceivedReports {
     return this.#groups.get(id);
   }
 
-  get groups(): ReadonlyMap<GroupId, ReceivedGroupStats> {
-    return this.#groups;
-  }
-
   takeChangedGroups(): ReadonlySet<GroupId> {
     const changedGroups = this.#changedGroups;
     this.#changedGroups = new Set();

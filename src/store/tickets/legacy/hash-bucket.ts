@@ -36,10 +36,6 @@ export class HashBucket implements RequestLog {
     return decoded;
   }
 
-  get isDirty(): boolean {
-    return this.#dirty.size > 0;
-  }
-
   get rowCount(): number {
     return this.values.size + this.records.size;
   }

@@ -291,10 +291,6 @@ export class LineIndex {
 
   // --- rows ---
 
-  get isDirty(): boolean {
-    return this.#dirtyTrains.size > 0 || this.#dirtyDue.size > 0 || this.revisions.isDirty;
-  }
-
   flush(put: PutRow): void {
     for (const train of this.#dirtyTrains)
       put(this.rowOf(this.line, train.name), train.dates.size > 0 ? encodeTrain(train) : undefined);

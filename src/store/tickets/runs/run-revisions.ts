@@ -68,10 +68,6 @@ export class RunRevisions {
     return found;
   }
 
-  get isDirty(): boolean {
-    return this.#dirty.size > 0;
-  }
-
   flush(put: PutRow): void {
     for (const { train, date } of this.#dirty) {
       const link = this.#links.get(train)?.get(date);

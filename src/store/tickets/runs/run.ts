@@ -63,6 +63,10 @@ export class Run extends RunState {
   /** The hashes of the rows of the plan, the inventories and the waitlist. */
   readonly seatRows = new Map<RowKey, Digest>();
   #table: RequestTable | undefined;
+  /**
+   * An upper bound on the start times of the run's holds. It is used to detect holds in the future after the group's time was set
+   * back.
+   */
   #lastHeldMs = 0;
   #revision = 0;
   #cached: CacheEntry | undefined;
@@ -83,14 +87,6 @@ export class Run extends RunState {
   /** Undefined while the run is open only for queries. */
   get table(): RequestTable | undefined {
     return this.#table;
-  }
-
-  /**
-   * An upper bound on the start times of the run's holds. It is used to detect holds in the future after the group's time was set
-   * back.
-   */
-  get lastHeldMs(): number {
-    return this.#lastHeldMs;
   }
 
   /** The revision of the last change since the run was opened, or 0. The line's index stores it: see `OpenRuns.updateLineIndexes`. */
