@@ -24,15 +24,8 @@ function zoneOf(name: string): Zone | undefined {
   if (zones.size >= ZONES_KEPT_MAX) zones.clear();
   let zone: Zone | undefined;
   try {
-    const format = new Intl.DateTimeFormat('en-US', {
-      timeZone: name,
-      hourCycle: 'h23',
-      year: 'numeric',
-      month: 'numeric',
-      day: 'numeric',
-      hour: 'numeric',
-      minute: 'numeric',
-    });
+    // Temporal would reject some names that Intl accepts and stored runs may have, such as CST.
+    const format = new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
     zone = { format, offsets: new Map() };
   } catch {
     zone = undefined;
@@ -41,6 +34,7 @@ function zoneOf(name: string): Zone | undefined {
   return zone;
 }
 
+/** True if this machine's time zone database has the zone. */
 export const isKnownZone = (name: string): boolean => zoneOf(name) !== undefined;
 
 /** The UTC offset of a zone at an instant, or 0 if the zone is unknown. */
@@ -50,13 +44,8 @@ export function offsetMs(name: string, atMs: number): number {
   const slot = Math.floor(Math.min(atMs, LAST_INSTANT_MS) / SLOT_MS);
   let offset = zone.offsets.get(slot);
   if (offset === undefined) {
-    const shown = new Map(
-      zone.format.formatToParts(slot * SLOT_MS).map(({ type, value }) => [type, Number(value)]),
-    );
-    const [year, month, day, hour, minute] = (['year', 'month', 'day', 'hour', 'minute'] as const).map(
-      (part) => shown.get(part) ?? 0,
-    ) as [number, number, number, number, number];
-    offset = Date.UTC(year, month - 1, day, hour, minute) - slot * SLOT_MS;
+    const shown = /GMT([+-]\d\d:\d\d)/.exec(zone.format.format(slot * SLOT_MS))?.[1] ?? 'Z';
+    offset = 0 - Date.parse(`1970-01-01T00:00${shown}`);
     if (zone.offsets.size >= SLOTS_KEPT_MAX) zone.offsets.clear();
     zone.offsets.set(slot, offset);
   }

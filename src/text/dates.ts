@@ -1,6 +1,7 @@
 /** Parses the dates (`2026-12-01`, `today`, `+28d`) and time zones that a user writes. */
+
 import { addDays } from '../rules/dates.js';
-import { isTimezone } from './time-zones.js';
+import { isKnownZone } from '../rules/zone-offsets.js';
 import { UsageError } from './usage-error.js';
 
 /**
@@ -28,7 +29,7 @@ export function isCalendarDate(text: string): boolean {
 
 /** @throws UsageError unless this machine knows the zone. */
 export function checkTimezone(timezone: string): string {
-  if (isTimezone(timezone)) return timezone;
+  if (isKnownZone(timezone)) return timezone;
   throw new UsageError(
     `'${timezone}' is not a known time zone`,
     'use an IANA name, such as Asia/Shanghai or Europe/Berlin',

@@ -1,10 +1,20 @@
 /** Tests that times which an older version stored without checking them can still be displayed. */
+
 import { expect, it } from 'vitest';
-import { isoIn, isTimezone, repetitionOf } from './time-zones.js';
+import { isKnownZone } from '../rules/zone-offsets.js';
+import { isoIn, repetitionOf } from './time-zones.js';
 
 it.each(['', 'Europe/Berln'])('shows times in UTC if the zone is %j', (zone) => {
   expect(isoIn(zone, Date.parse('2026-12-01T09:00Z'))).toBe('2026-12-01T09:00:00+00:00');
-  expect(isTimezone(zone)).toBe(false);
+  expect(isKnownZone(zone)).toBe(false);
+});
+
+it.each([
+  ['America/St_Johns', '2026-12-01T05:30:00-03:30'],
+  ['Asia/Kathmandu', '2026-12-01T14:45:00+05:45'],
+  ['CST', '2026-12-01T03:00:00-06:00'],
+])('shows the offset of %s', (zone, shown) => {
+  expect(isoIn(zone, Date.parse('2026-12-01T09:00:00.999Z'))).toBe(shown);
 });
 
 it.each([253_402_300_800_000, 9e15])('shows the instant %d as the end of the year 9999', (ms) => {

@@ -7,9 +7,9 @@ import { z } from 'zod';
 import type { RefundTerms } from '../../../client/index.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
 import { HOLD_MS_MAX } from '../../../rules/trains/run-limits.js';
+import { isKnownZone } from '../../../rules/zone-offsets.js';
 import { FileError } from '../../../text/file-error.js';
 import { formatDuration } from '../../../text/quantities.js';
-import { isTimezone } from '../../../text/time-zones.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 import { fareConditions, reducedFares } from './reduced-fares.js';
 import { count, duration, isOff, percent } from './rule-values.js';
@@ -23,7 +23,7 @@ const timeToPay = duration.refine(
   `must be between 1m and ${formatDuration(HOLD_MS_MAX)}, the longest time that seats can be held`,
 );
 const NOT_A_TIMEZONE = 'is not a valid time zone: write a name such as Asia/Shanghai or Europe/Berlin';
-const timezone = z.string({ error: NOT_A_TIMEZONE }).refine(isTimezone, NOT_A_TIMEZONE);
+const timezone = z.string({ error: NOT_A_TIMEZONE }).refine(isKnownZone, NOT_A_TIMEZONE);
 
 /** A table by time before departure. The first row whose `before` does not exceed the remaining time applies. */
 const byTimeLeft = <T extends z.ZodType<{ readonly before: number }>>(row: T, example: string) =>
