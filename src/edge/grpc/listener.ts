@@ -2,7 +2,7 @@
  * A gRPC server that accepts its own TCP connections and injects them into grpc-js, because grpc-js neither limits the number of
  * connections nor times out a connection that sends nothing. The client and peer servers each use one, with their own limits.
  */
-import { createServer, type Server as NetServer, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server as NetServer, type Socket } from 'node:net';
 import {
   type ConnectionInjector,
   Server,
@@ -149,14 +149,8 @@ export class GrpcListener {
    * @param what The name of the listener for error messages, such as "clients".
    * @throws ListenError
    */
-  async listen(address: string, what: string): Promise<string> {
-    const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
-    await new Promise<void>((resolve, reject) => {
-      this.#net.once('error', (error: NodeJS.ErrnoException) => reject(listenError(address, what, error)));
-      this.#net.listen({ host, port }, resolve);
-    });
-    const bound = this.#net.address();
-    return typeof bound === 'object' && bound !== null ? formatAddress({ host, port: bound.port }) : address;
+  listen(address: string, what: string): Promise<string> {
+    return listenOn(this.#net, address, what);
   }
 
   /** Stops accepting connections, waits up to `graceMs` for calls in progress, and then aborts the remaining ones. */
@@ -213,6 +207,24 @@ export class GrpcListener {
       };
     });
   }
+}
+
+/**
+ * @returns The bound address, in which port 0 is replaced by the port that the system chose.
+ * @throws ListenError
+ */
+export async function listenOn(
+  server: NetServer,
+  address: string,
+  what: string,
+  backlog?: number,
+): Promise<string> {
+  const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', (error) => reject(listenError(address, what, error)));
+    server.listen({ host, port, backlog }, resolve);
+  });
+  return formatAddress({ host, port: (server.address() as AddressInfo).port });
 }
 
 /**

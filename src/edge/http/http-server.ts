@@ -11,8 +11,7 @@ import { createServer as createSecureServer, Server as SecureServer } from 'node
 import type { Socket } from 'node:net';
 import { describe } from '../../env/describe.js';
 import { RailkvError } from '../../proto/errors.js';
-import { formatAddress, parseAddress } from '../address.js';
-import { listenError } from '../grpc/listener.js';
+import { listenOn } from '../grpc/listener.js';
 import { headersOf, readBody } from './incoming-message.js';
 
 export interface HttpParts {
@@ -106,16 +105,8 @@ export class HttpServer {
    * Starts listening and returns the bound address.
    * @throws ListenError
    */
-  async listen(address: string): Promise<string> {
-    const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', (error: NodeJS.ErrnoException) =>
-        reject(listenError(address, 'http', error)),
-      );
-      this.#server.listen({ host, port }, resolve);
-    });
-    const bound = this.#server.address();
-    return typeof bound === 'object' && bound !== null ? formatAddress({ host, port: bound.port }) : address;
+  listen(address: string): Promise<string> {
+    return listenOn(this.#server, address, 'http');
   }
 
   /** Presents a renewed certificate to new connections of an HTTPS server. */

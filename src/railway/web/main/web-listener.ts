@@ -11,10 +11,10 @@ import {
 } from 'node:http';
 import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
 import { getRequestListener } from '@hono/node-server';
-import { formatAddress, isLoopback, parseAddress } from '../../../edge/address.js';
+import { isLoopback, parseAddress } from '../../../edge/address.js';
 import { ClassShares } from '../../../edge/admission/class-shares.js';
 import { SliceQueue } from '../../../edge/admission/slice-queue.js';
-import { listenError } from '../../../edge/grpc/listener.js';
+import { listenOn } from '../../../edge/grpc/listener.js';
 import type { ServerCertificate } from '../../../edge/http/http-server.js';
 import { readBody } from '../../../edge/http/incoming-message.js';
 import type { Clock, Logger } from '../../../env/env.js';
@@ -158,17 +158,8 @@ export class WebListener {
         ? createServer(options)
         : createSecureServer({ ...options, ...certificate, handshakeTimeout: RECEIVE_MS_MAX });
     server.setTimeout(idleMs);
-    const backlog = backlogOf(settings.limits);
-    const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', (error) => reject(listenError(address, 'http', error)));
-      server.listen({ host, port, backlog }, resolve);
-    });
-    const bound = server.address();
-    const boundAddress = formatAddress({
-      host,
-      port: typeof bound === 'object' && bound ? bound.port : port,
-    });
+    const boundAddress = await listenOn(server, address, 'http', backlogOf(settings.limits));
+    const host = parseAddress(address)?.host ?? address;
     const publicUrl = settings.publicUrl ?? `${certificate ? 'https' : 'http'}://${boundAddress}`;
     return new WebListener(server, boundAddress, publicUrl, isLoopback(host), settings, clock, events);
   }

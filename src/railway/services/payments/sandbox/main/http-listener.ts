@@ -1,5 +1,7 @@
 /** The HTTP listener of the sandbox bank. It converts Node's requests and responses to plain values. */
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { headersOf, readBody } from '../../../../../edge/http/incoming-message.js';
 import type { HttpRequest, HttpResponse } from '../../../http-exchange.js';
 import { CUT } from '../bank-api.js';
@@ -21,12 +23,8 @@ export async function listen(
       answer(request, response, answering).catch(() => response.destroy());
     },
   );
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ host, port }, resolve);
-  });
-  const bound = server.address();
-  return { server, port: typeof bound === 'object' && bound !== null ? bound.port : port };
+  await once(server.listen({ host, port }), 'listening');
+  return { server, port: (server.address() as AddressInfo).port };
 }
 
 async function answer(
