@@ -1,5 +1,7 @@
 /** Wraps a Disk to time its synced writes. Their latency is the first thing to check when sales become slow. */
+
 import type { Disk, Engine, SyncedFile } from '../../store/engine.js';
+import { forwardingTo } from '../../store/forwarding-engine.js';
 
 /** @param elapsedMs The time from the call until the bytes were durable. */
 export type WriteMeasured = (database: string, rows: number, elapsedMs: number) => void;
@@ -20,19 +22,11 @@ export function measuredDisk(disk: Disk, nowMs: () => number, measured: WriteMea
 
 function measuredEngine(engine: Engine, name: string, nowMs: () => number, measured: WriteMeasured): Engine {
   return {
+    ...forwardingTo(engine),
     async write(ops, options) {
       const startedMs = nowMs();
       await engine.write(ops, options);
       if (options.sync) measured(name, ops.length, nowMs() - startedMs);
     },
-    getSync: (key) => engine.getSync(key),
-    getMany: (keys) => engine.getMany(keys),
-    scan: (range, limit, bytesMax) => engine.scan(range, limit, bytesMax),
-    clear: (range) => engine.clear(range),
-    snapshot: (options) => engine.snapshot(options),
-    sizeOf: (range) => engine.sizeOf(range),
-    compact: (range) => engine.compact(range),
-    corruptFile: (withinMs) => engine.corruptFile(withinMs),
-    close: () => engine.close(),
   };
 }

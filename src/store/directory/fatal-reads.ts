@@ -7,6 +7,7 @@
 import { die, endProcess } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
 import type { Engine } from '../engine.js';
+import { forwardingTo } from '../forwarding-engine.js';
 import { StoreError } from '../store-error.js';
 
 const UNREADABLE = 'a database of this node can no longer be read';
@@ -23,7 +24,7 @@ export function withFatalReads(engine: Engine, env: Env): Engine {
     }
   };
   return {
-    write: (ops, options) => engine.write(ops, options),
+    ...forwardingTo(engine),
     getSync: (key) => {
       try {
         return engine.getSync(key);
@@ -44,9 +45,5 @@ export function withFatalReads(engine: Engine, env: Env): Engine {
         close: () => read(snapshot.close()),
       };
     },
-    sizeOf: (range) => engine.sizeOf(range),
-    compact: (range) => engine.compact(range),
-    corruptFile: (withinMs) => engine.corruptFile(withinMs),
-    close: () => engine.close(),
   };
 }

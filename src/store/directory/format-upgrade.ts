@@ -2,28 +2,22 @@
  * Wraps the `state` database so that the directory's format is raised before the first row of the newest level is written. A node can
  * apply such a row before it hears of the level, and the previous release must then refuse the directory instead of misreading it.
  */
+
 import { DIRECTORY_FORMAT } from '../../proto/versions.js';
 import type { Engine } from '../engine.js';
+import { forwardingTo } from '../forwarding-engine.js';
 import { ROW_BOOKS } from '../state/key-bytes.js';
 import { groupRowOf } from '../state/physical-key.js';
 import type { OpenIdentity } from './identity.js';
 
 export function withFormatUpgrade(engine: Engine, identity: OpenIdentity): Engine {
   return {
+    ...forwardingTo(engine),
     write: (ops, options) => {
       const isRaised = identity.current.format === DIRECTORY_FORMAT;
       if (isRaised || !ops.some(({ key }) => groupRowOf(key) === ROW_BOOKS))
         return engine.write(ops, options);
       return identity.raiseFormat(DIRECTORY_FORMAT).then(() => engine.write(ops, options));
     },
-    getSync: (key) => engine.getSync(key),
-    getMany: (keys) => engine.getMany(keys),
-    scan: (range, limit, bytesMax) => engine.scan(range, limit, bytesMax),
-    clear: (range) => engine.clear(range),
-    snapshot: (options) => engine.snapshot(options),
-    sizeOf: (range) => engine.sizeOf(range),
-    compact: (range) => engine.compact(range),
-    corruptFile: (withinMs) => engine.corruptFile(withinMs),
-    close: () => engine.close(),
   };
 }
