@@ -1,7 +1,7 @@
 /** Implements `ClusterApi` with calls to the placement driver and to individual nodes. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { ADMIN } from '../../proto/services.js';
+import { ADMIN, type Method } from '../../proto/services.js';
 import type { ClusterApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
@@ -89,10 +89,7 @@ export class ClusterCalls implements ClusterApi {
   }
 
   async nodeTraffic(node: string, options: CallOptions = {}): Promise<NodeTraffic> {
-    const deadline = this.context.readDeadline(options);
-    const address = await this.#address(node, deadline);
-    const attempt = deadline.attempt(this.context.metadata);
-    return nodeTrafficFrom(await this.context.transport.unary(address, ADMIN.nodeTraffic, {}, attempt));
+    return nodeTrafficFrom(await this.#ask(node, ADMIN.nodeTraffic, {}, options));
   }
 
   async *scrub(
@@ -100,21 +97,16 @@ export class ClusterCalls implements ClusterApi {
     options: CallOptions & { readonly groups?: readonly number[] } = {},
   ): AsyncGenerator<ScrubProgress, void, undefined> {
     if (options.groups?.length === 0) return; // An empty list selects nothing, but the node would read it as all groups.
-    const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
-    const address = await this.#address(node, deadline);
     const request = { groups: [...(options.groups ?? [])] };
-    const attempt = deadline.attempt(this.context.metadata);
-    for await (const each of this.context.transport.serverStream(address, ADMIN.scrub, request, attempt)) {
+    for await (const each of this.#stream(node, ADMIN.scrub, request, options)) {
       const { group, rows, bytes, done, index, digest, damage, skipped } = each;
       yield { group, rows, bytes, done, index, digest, damage, skipped };
     }
   }
 
   async *compact(node: string, options: CallOptions = {}): AsyncGenerator<CompactProgress, void, undefined> {
-    const deadline = this.context.readDeadline({ timeoutMs: COMPACT_TIMEOUT_MS, ...options });
-    const address = await this.#address(node, deadline);
-    const attempt = deadline.attempt(this.context.metadata);
-    for await (const each of this.context.transport.serverStream(address, ADMIN.compact, {}, attempt)) {
+    const call = { timeoutMs: COMPACT_TIMEOUT_MS, ...options };
+    for await (const each of this.#stream(node, ADMIN.compact, {}, call)) {
       const { percent, done, complete, freedBytes, diskBytes, corruptTable } = each;
       yield { percent, done, complete, freedBytes, diskBytes, ...(corruptTable && { corruptTable }) };
     }
@@ -125,18 +117,8 @@ export class ClusterCalls implements ClusterApi {
     group: number,
     options: CallOptions & { readonly minIndex?: number } = {},
   ): AsyncGenerator<ReplicaChunk, void, undefined> {
-    const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
-    const address = await this.#address(node, deadline);
     const request = { group, minIndex: options.minIndex ?? 0 };
-    const attempt = deadline.attempt(this.context.metadata);
-    for await (const chunk of this.context.transport.serverStream(
-      address,
-      ADMIN.scanReplica,
-      request,
-      attempt,
-    )) {
-      yield chunkFrom(chunk);
-    }
+    for await (const chunk of this.#stream(node, ADMIN.scanReplica, request, options)) yield chunkFrom(chunk);
   }
 
   async *exportReplica(
@@ -148,20 +130,13 @@ export class ClusterCalls implements ClusterApi {
       readonly urgent?: boolean;
     } = {},
   ): AsyncGenerator<pb.SnapshotChunk, void, undefined> {
-    const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
-    const address = await this.#address(node, deadline);
     const request = {
       group,
       confirmed: options.confirmed ?? false,
       minIndex: options.minIndex ?? 0,
       ...(options.urgent && { urgent: true }),
     };
-    yield* this.context.transport.serverStream(
-      address,
-      ADMIN.scanReplica,
-      request,
-      deadline.attempt(this.context.metadata),
-    );
+    yield* this.#stream(node, ADMIN.scanReplica, request, options);
   }
 
   async mark(
@@ -169,14 +144,7 @@ export class ClusterCalls implements ClusterApi {
     request: pb.MarkRequest.$Properties,
     options: CallOptions = {},
   ): Promise<pb.MarkResponse> {
-    const deadline = this.context.readDeadline(options);
-    const address = await this.#address(node, deadline);
-    return this.context.transport.unary(
-      address,
-      ADMIN.mark,
-      request,
-      deadline.attempt(this.context.metadata),
-    );
+    return await this.#ask(node, ADMIN.mark, request, options);
   }
 
   async readLog(
@@ -184,22 +152,12 @@ export class ClusterCalls implements ClusterApi {
     request: pb.ReadLogRequest.$Properties,
     options: CallOptions = {},
   ): Promise<pb.ReadLogResponse> {
-    const deadline = this.context.readDeadline(options);
-    const address = await this.#address(node, deadline);
-    return this.context.transport.unary(
-      address,
-      ADMIN.readLog,
-      request,
-      deadline.attempt(this.context.metadata),
-    );
+    return await this.#ask(node, ADMIN.readLog, request, options);
   }
 
   async recover(node: string, order: RecoveryRequest, options: CallOptions = {}): Promise<number> {
-    const deadline = this.context.readDeadline({ timeoutMs: RECOVER_TIMEOUT_MS, ...options });
-    const address = await this.#address(node, deadline);
-    const attempt = deadline.attempt(this.context.metadata);
-    return (await this.context.transport.unary(address, ADMIN.recover, recoveryToWire(order), attempt))
-      .changed;
+    const call = { timeoutMs: RECOVER_TIMEOUT_MS, ...options };
+    return (await this.#ask(node, ADMIN.recover, recoveryToWire(order), call)).changed;
   }
 
   async reportGateway(
@@ -255,11 +213,8 @@ export class ClusterCalls implements ClusterApi {
     loss: Parameters<ClusterApi['endLoss']>[1],
     options: CallOptions = {},
   ): Promise<void> {
-    const deadline = this.context.readDeadline(options);
-    const address = await this.#address(node, deadline);
     const { group, recoveryEpoch, reconciled } = loss;
-    const attempt = deadline.attempt(this.context.metadata);
-    await this.context.transport.unary(address, ADMIN.endLoss, { group, recoveryEpoch, reconciled }, attempt);
+    await this.#ask(node, ADMIN.endLoss, { group, recoveryEpoch, reconciled }, options);
   }
 
   changeGroup(
@@ -269,6 +224,29 @@ export class ClusterCalls implements ClusterApi {
   ): Promise<GroupChangeProgress> {
     const deadline = this.context.readDeadline({ timeoutMs: CHANGE_TIMEOUT_MS, ...options });
     return changeGroup(this.context, this.placement, { group, change, deadline, ...options });
+  }
+
+  async #ask<Q, DQ extends Q, R, DR extends R>(
+    node: string,
+    method: Method<Q, DQ, R, DR>,
+    request: NoInfer<Q>,
+    options: CallOptions,
+  ): Promise<DR> {
+    const deadline = this.context.readDeadline(options);
+    const address = await this.#address(node, deadline);
+    return this.context.transport.unary(address, method, request, deadline.attempt(this.context.metadata));
+  }
+
+  async *#stream<Q, DQ extends Q, R, DR extends R>(
+    node: string,
+    method: Method<Q, DQ, R, DR>,
+    request: NoInfer<Q>,
+    options: CallOptions,
+  ): AsyncGenerator<DR, void, undefined> {
+    const { context } = this;
+    const deadline = context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
+    const address = await this.#address(node, deadline);
+    yield* context.transport.serverStream(address, method, request, deadline.attempt(context.metadata));
   }
 
   async #address(node: string, deadline: Deadline): Promise<string> {
