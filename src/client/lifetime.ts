@@ -2,7 +2,9 @@
  * Tracks whether the client is open, and notifies listeners when it closes. It is not an AbortSignal, because thousands of calls
  * may listen concurrently, and Node warns when a signal has more than ten listeners.
  */
+
 import type { Clock } from '../env/env.js';
+import { within } from '../env/within.js';
 import { RailkvError } from '../proto/errors.js';
 
 /** How long closing waits for the locks to be released. A lock that is not released by then expires by itself. */
@@ -28,14 +30,10 @@ export class Lifetime {
 
   /** Runs the work of `beforeClose` once, for at most CLEANUP_MS_MAX. Returns undefined if there is none. */
   cleanUp(clock: Clock): Promise<void> | undefined {
+    const cleanAll = async () =>
+      void (await Promise.allSettled([...this.#cleanups].map((cleanup) => cleanup())));
     if (this.#cleanups.size > 0)
-      this.#cleaning ??= new Promise((resolve) => {
-        const timer = clock.after(CLEANUP_MS_MAX, resolve);
-        void Promise.allSettled([...this.#cleanups].map((cleanup) => cleanup())).then(() => {
-          timer.cancel();
-          resolve();
-        });
-      });
+      this.#cleaning ??= within(clock, CLEANUP_MS_MAX, cleanAll(), () => undefined);
     return this.#cleaning;
   }
 

@@ -2,9 +2,11 @@
  * What the parts of one rehearsal share: an environment that logs nothing and cannot end the process, a throwaway certificate
  * authority, and the list of things to close. Nothing here comes from the real configuration, or is written to disk.
  */
+
 import { generateKeyPairSync, randomBytes, X509Certificate } from 'node:crypto';
 import type { TlsSource } from '../../../edge/identity/tls-source.js';
 import { type Env, silentLogger } from '../../../env/env.js';
+import { within } from '../../../env/within.js';
 import { formatPrincipal, type Principal } from '../../../proto/principal.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { cryptoRandom, realClock } from '../../../server/main/real-env.js';
@@ -80,10 +82,7 @@ export class Scratch {
   async close(): Promise<void> {
     for (let close = this.#closers.pop(); close !== undefined; close = this.#closers.pop()) {
       const closed = Promise.allSettled([Promise.resolve().then(close)]);
-      await new Promise<void>((resolve) => {
-        const timer = realClock.after(CLOSE_MS_MAX, resolve);
-        void closed.then(() => timer.cancel()).then(resolve);
-      });
+      await within<unknown>(realClock, CLOSE_MS_MAX, closed, () => undefined);
     }
     this.#isClosed = true;
   }

@@ -2,6 +2,7 @@
  * Keeps the timetables of all lines in memory. A service refreshes it through `current`, so that an idle one sends nothing, and a gateway
  * calls `read` in the background. A line that does not respond keeps its last timetable.
  */
+
 import type {
   RailkvClient,
   RunAvailability,
@@ -13,6 +14,7 @@ import type {
 } from '../../../client/index.js';
 import type { Env } from '../../../env/env.js';
 import { inParallel } from '../../../env/in-parallel.js';
+import { within } from '../../../env/within.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { Timetable } from './network.js';
 
@@ -106,18 +108,12 @@ export class TimetableCache {
   #refreshing(): { readonly done: Promise<CachedTimetable>; readonly waited: Promise<void> } {
     if (this.#refresh !== undefined) return this.#refresh;
     const done = this.read();
-    const waited = new Promise<void>((resolve) => {
-      const timer = this.env.clock.after(WAIT_MS, resolve);
-      void done
-        .catch((error: unknown) =>
-          this.env.log.warn({ error: String(error) }, 'reading the timetable failed'),
-        )
-        .finally(() => {
-          this.#refresh = undefined;
-          timer.cancel();
-          resolve();
-        });
-    });
+    const ended = done
+      .catch((error: unknown) => this.env.log.warn({ error: String(error) }, 'reading the timetable failed'))
+      .then(() => {
+        this.#refresh = undefined;
+      });
+    const waited = within(this.env.clock, WAIT_MS, ended, () => undefined);
     this.#refresh = { done, waited };
     return this.#refresh;
   }

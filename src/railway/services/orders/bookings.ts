@@ -5,8 +5,10 @@
  * cancelled. After a crash, a retry holds the missing secondaries, or else the primary expires. A booking is added to the buyer's list when
  * it is complete, or as soon as a secondary is late. A refused booking counts towards no limit.
  */
+
 import type { CallOptions, Order } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { within } from '../../../env/within.js';
 import { isReason, RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
@@ -136,13 +138,7 @@ export class Bookings {
   }
 
   async #checkLimits({ buyer, tariff, call }: Attempt, intent: OrderIntent): Promise<Page> {
-    return await this.steps.checkLimits(
-      await this.steps.newest(intent, buyer, call),
-      intent,
-      buyer,
-      tariff,
-      call,
-    );
+    return await this.steps.checkLimits(intent, buyer, tariff, call);
   }
 
   /** Holds the secondaries of a primary that is held, and lists the booking. */
@@ -358,13 +354,9 @@ function stateAfter(
   waitMs: number,
   work: Promise<unknown>,
 ): Promise<'done' | 'refused' | 'open'> {
-  return new Promise((resolve) => {
-    const timer = clock.after(waitMs, () => resolve('open'));
-    work
-      .finally(() => timer.cancel())
-      .then(
-        () => resolve('done'),
-        (error: unknown) => resolve(isRefusal(error) ? 'refused' : 'open'),
-      );
-  });
+  const state = work.then(
+    () => 'done' as const,
+    (error: unknown) => (isRefusal(error) ? 'refused' : 'open'),
+  );
+  return within(clock, waitMs, state, () => 'open');
 }

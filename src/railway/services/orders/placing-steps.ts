@@ -230,18 +230,19 @@ export class PlacingSteps {
   }
 
   /**
-   * Checks the buyer's limits. An order that is already listed is exempt, because it was checked when it was listed.
+   * Reads the newest page of the buyer's list, and checks the buyer's limits. An order that is already listed is exempt, because it
+   * was checked when it was listed.
    * @param replaced The order that this one corrects. It counts towards no limit.
    * @throws RailkvError ORDER_LIMIT
    */
   async checkLimits(
-    page: Page,
     intent: OrderIntent,
     buyer: string,
     { rules }: Tariff,
     call: CallOptions,
     replaced?: Order,
   ): Promise<Page> {
+    const page = await this.newest(intent, buyer, call);
     if (isListed(intent, page)) return page;
     // The caller's deadline must not shorten these reads, because an order that cannot be read is not counted.
     const soon = { ...call, timeoutMs: OTHER_ORDERS_READ_MS };

@@ -76,15 +76,7 @@ export class Placing {
     turn?: Turn,
   ): Promise<Order> {
     let replaced: Order | undefined;
-    const checked = async (): Promise<Page> =>
-      this.steps.checkLimits(
-        await this.steps.newest(intent, buyer, call),
-        intent,
-        buyer,
-        tariff,
-        call,
-        replaced,
-      );
+    const checked = (): Promise<Page> => this.steps.checkLimits(intent, buyer, tariff, call, replaced);
     let page: Page;
     let order: Order | undefined;
     try {
@@ -170,9 +162,7 @@ export class Placing {
     const isFree = known.money === undefined;
     // Other orders may have been listed while the outcome of this hold was unknown.
     const checked = (): Promise<Page> =>
-      this.#reread(intent, buyer, call, async () =>
-        this.steps.checkLimits(await this.steps.newest(intent, buyer, call), intent, buyer, tariff, call),
-      );
+      this.#reread(intent, buyer, call, () => this.steps.checkLimits(intent, buyer, tariff, call));
     if (known.state === (isFree ? 'sold' : 'held'))
       await this.steps.list(buyer, known, undefined, isFree ? newest : checked, call);
     // If a concurrent order took the same key, this order was cancelled (refunded, if free). `newest` then rejects the retry too.

@@ -81,7 +81,7 @@ export class TicketChanges {
     if (refusal && !isSameChange(held, change, train)) throw reused(held.reference);
     if (payerLink(held) !== undefined) return transferred(await this.settle(caller, buyer, held, call));
     if (held.state === 'held')
-      await steps.list(buyer, held, undefined, () => this.#checkLimits(buyer, train, tariff, call), call);
+      await steps.list(buyer, held, undefined, () => steps.checkLimits(train, buyer, tariff, call), call);
     return held;
   }
 
@@ -108,7 +108,7 @@ export class TicketChanges {
     const turn = await steps.admit(caller, buyer, intent, request);
     if (quote.toPay > 0) {
       // A listed order is exempt from the limits, and a refused change without a payment stays listed.
-      if (isListed(intent, await this.#checkLimits(buyer, intent, tariff, call)))
+      if (isListed(intent, await steps.checkLimits(intent, buyer, tariff, call)))
         throw reused(intent.reference);
     } else {
       // The order is listed first, because the outbox can sell it without any further request.
@@ -152,16 +152,6 @@ export class TicketChanges {
     } catch (error) {
       if (!isOrderGone(error) && !isRetired(error)) throw error;
     }
-  }
-
-  async #checkLimits(buyer: string, intent: OrderIntent, tariff: Tariff, call: CallOptions): Promise<Page> {
-    return await this.steps.checkLimits(
-      await this.steps.newest(intent, buyer, call),
-      intent,
-      buyer,
-      tariff,
-      call,
-    );
   }
 
   async #price(

@@ -1,6 +1,8 @@
 /** A read from the cluster whose result all viewers share, so that the load on the nodes does not grow with their number. */
+
 import { RailkvError } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { within } from '../../../env/within.js';
 
 /** The latest result of a read. It stays available while later attempts fail. */
 export interface Reading<T> {
@@ -52,10 +54,7 @@ export class SharedRead<T> {
   async refreshBriefly(pauseMs: number): Promise<Reading<T>> {
     const refreshed = this.refresh(pauseMs);
     if (!this.isRunning) return refreshed;
-    return new Promise((resolve, reject) => {
-      const timer = this.clock.after(PAGE_WAIT_MS, () => resolve(this.latest));
-      refreshed.finally(() => timer.cancel()).then(resolve, reject);
-    });
+    return within(this.clock, PAGE_WAIT_MS, refreshed, () => this.latest);
   }
 
   async #attempt(): Promise<void> {

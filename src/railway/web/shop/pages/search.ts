@@ -1,6 +1,7 @@
 /** The first page, with the search form and journeys to start from, and the station suggestions that its script asks for. */
 
 import { RailkvError, type SampleJourney, stationName } from '../../../../client/index.js';
+import { within } from '../../../../env/within.js';
 import { addDays } from '../../../../rules/dates.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { html } from '../../http/html.js';
@@ -39,12 +40,7 @@ export class Starters {
   journeys(): Promise<readonly SampleJourney[] | undefined> {
     const previous = this.#previous;
     if (previous === undefined) return this.#current();
-    return new Promise((resolve, reject) => {
-      const timer = this.shop.gateway.clock.after(RELOAD_WAIT_MS, () => resolve(previous));
-      this.#current()
-        .finally(() => timer.cancel())
-        .then(resolve, reject);
-    });
+    return within(this.shop.gateway.clock, RELOAD_WAIT_MS, this.#current(), () => previous);
   }
 
   async #current(): Promise<readonly SampleJourney[] | undefined> {
