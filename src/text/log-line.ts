@@ -1,16 +1,12 @@
 /** Formats the JSON lines of a log for a person. */
+import { parseJson } from '../env/json.js';
 import { escapeControls } from './escape.js';
 
 export type LogFields = Readonly<Record<string, unknown>>;
 
 /** @returns undefined if the line is truncated or is not JSON */
 export function parseLogLine(line: string): LogFields | undefined {
-  if (!line.startsWith('{')) return undefined;
-  try {
-    return JSON.parse(line) as LogFields;
-  } catch {
-    return undefined;
-  }
+  return line.startsWith('{') ? (parseJson(line) as LogFields | undefined) : undefined;
 }
 
 /** Returns the message of a line, followed by that of its error. */

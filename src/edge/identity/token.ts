@@ -2,7 +2,9 @@
  * Validates caller tokens, which are JSON Web Tokens (RFC 7519) that any JWT library can create. Only Ed25519 signatures are
  * accepted, so a token's header cannot choose how it is verified. The function that verifies the signature is a parameter.
  */
+
 import { Buffer } from 'node:buffer';
+import { parseJson } from '../../env/json.js';
 import { RailkvError } from '../../proto/errors.js';
 import {
   CALLER_SHAPE,
@@ -103,11 +105,7 @@ function bad(what: string): RailkvError {
 }
 
 function fields(part: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString('utf8'));
-    if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
-  } catch {
-    // Malformed JSON gets the same error as a value that is not an object.
-  }
+  const value = parseJson(Buffer.from(part, 'base64url').toString('utf8'));
+  if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   throw bad('is not a valid JSON Web Token');
 }

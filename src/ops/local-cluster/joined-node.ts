@@ -2,7 +2,8 @@
  * Reads and writes node.json, which a joining or joined node keeps in its data directory. It holds the settings that other nodes
  * take from the cluster file. It is written before the join request is sent, so that a retry uses the same identity.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../../env/json.js';
@@ -12,6 +13,7 @@ import { LOG_LEVELS } from '../../server/config/store-config.js';
 import { readIfThere, writeDurably } from '../../server/main/durable-file.js';
 import { UsageError } from '../../text/usage-error.js';
 import type { ClusterConfig } from '../config/cluster-config.js';
+import { entriesOf } from './node-directories.js';
 
 const shape = z.object({
   /**
@@ -111,13 +113,4 @@ export function securityOf(certs: string, nodeId: string): ConfiguredSecurity {
   });
   const tokens = join(certs, 'token.pub');
   return { peer: tls('peer'), client: tls('client'), ...(existsSync(tokens) ? { tokens } : {}) };
-}
-
-function entriesOf(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
-    throw error;
-  }
 }

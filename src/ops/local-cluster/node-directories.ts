@@ -16,10 +16,15 @@ export type DirectoryState = 'new' | 'complete';
 
 /** True if the directory exists and has content. An unused mount point, which holds only lost+found, counts as empty. */
 export function holdsAnything(directory: string): boolean {
+  return entriesOf(directory).some((name) => name !== 'lost+found');
+}
+
+/** A directory that does not exist has no entries. */
+export function entriesOf(directory: string): string[] {
   try {
-    return readdirSync(directory).some((name) => name !== 'lost+found');
+    return readdirSync(directory);
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return false;
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
     throw error;
   }
 }

@@ -2,6 +2,7 @@
  * Finds the trains of a group that call at a station at about the same time. Thousands of trains can share a number or a block, so
  * comparing every pair of a group would make an import quadratic.
  */
+import { partitionPoint } from '../../env/sorted.js';
 
 export type TimedCall = readonly [station: string, timeS: number];
 export type CallRange = readonly [station: string, fromS: number, toS: number];
@@ -27,8 +28,8 @@ export class CallIndex<Train> {
     const positions = new Set<number>();
     for (const [station, fromS, toS] of ranges()) {
       const calls = index.get(station) ?? [];
-      for (let at = firstFrom(calls, fromS); at < calls.length && calls[at]![0] <= toS; at += 1)
-        positions.add(calls[at]![1]);
+      const first = partitionPoint(calls, ([timeS]) => timeS < fromS);
+      for (let at = first; at < calls.length && calls[at]![0] <= toS; at += 1) positions.add(calls[at]![1]);
     }
     return Array.from(Int32Array.from(positions).sort(), (position) => group[position]!);
   }
@@ -41,14 +42,4 @@ export class CallIndex<Train> {
     for (const calls of index.values()) calls.sort(([a], [b]) => a - b);
     return index;
   }
-}
-
-function firstFrom(calls: Calls, fromS: number): number {
-  let [low, high] = [0, calls.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (calls[middle]![0] < fromS) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

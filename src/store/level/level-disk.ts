@@ -78,21 +78,17 @@ export class LevelDisk implements Disk {
   }
 
   async freeBytes(): Promise<number | undefined> {
-    try {
-      const { bavail, bsize } = await statfs(this.directory);
-      return bavail * bsize;
-    } catch {
-      return undefined; // not every file system supports statfs
-    }
+    const space = await this.#space();
+    return space && space.bavail * space.bsize;
   }
 
   async totalBytes(): Promise<number | undefined> {
-    try {
-      const { blocks, bsize } = await statfs(this.directory);
-      return blocks * bsize;
-    } catch {
-      return undefined;
-    }
+    const space = await this.#space();
+    return space && space.blocks * space.bsize;
+  }
+
+  #space() {
+    return statfs(this.directory).catch(() => undefined); // not every file system supports statfs
   }
 
   async removeFile(name: string): Promise<void> {

@@ -1,6 +1,8 @@
 /** Reads the file of `railkv kv import` as a stream. */
+
 import { createReadStream, statSync } from 'node:fs';
 import { z } from 'zod';
+import { parseJson } from '../../../env/json.js';
 import { isServiceKey } from '../../../proto/keys.js';
 import { keyProblem, valueProblem } from '../../../proto/kv-txn.js';
 import { checkedEncoding, decoderOf, EncodingError } from '../../../text/encoding.js';
@@ -59,12 +61,8 @@ const isTooLong = (line: string): boolean => line.length > FILE_LIMITS.keyLine.m
 /** @returns the key, or the fault of the line */
 function parseLine(line: string): KeyLine | string {
   if (isTooLong(line)) return statedLimit(FILE_LIMITS.keyLine);
-  let json: unknown;
-  try {
-    json = JSON.parse(line);
-  } catch {
-    return `this is not complete JSON: ${FORM}`;
-  }
+  const json = parseJson(line);
+  if (json === undefined) return `this is not complete JSON: ${FORM}`;
   const { data } = lineSchema.safeParse(json);
   if (data === undefined) return FORM;
   const { key, value, expires } = data;

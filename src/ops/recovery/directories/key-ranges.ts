@@ -1,4 +1,5 @@
 /** The arithmetic on key ranges with which a rebuilt snapshot gets groups that neither overlap nor leave a gap. */
+import { partitionPoint } from '../../../env/sorted.js';
 import { compareKeys, inRange } from '../../../proto/keys.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { compareEnds, type KeyRange, overlaps } from '../../../rules/cluster/range-map.js';
@@ -32,13 +33,7 @@ export class GroupStarts {
   }
 
   #countUpTo(key: Uint8Array): number {
-    let [low, high] = [0, this.#sorted.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (compareKeys(this.#sorted[middle]!.start, key) <= 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#sorted, ({ start }) => compareKeys(start, key) <= 0);
   }
 }
 

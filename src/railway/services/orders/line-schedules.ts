@@ -1,4 +1,5 @@
 /** Keeps the schedules of the lines whose runs are priced. They never expire, because the id of a schedule is a hash of its content. */
+
 import type {
   CallOptions,
   RailkvClient,
@@ -6,6 +7,7 @@ import type {
   TimetablePage,
   TrainSchedule,
 } from '../../../client/index.js';
+import { partitionPoint } from '../../../env/sorted.js';
 
 export interface DatedSchedule {
   readonly schedule: TrainSchedule;
@@ -46,11 +48,6 @@ export class LineSchedules {
 
 /** Finds a date among sorted dates by binary search. Returns -1 if it is absent. */
 function positionOf(date: string, dates: readonly string[]): number {
-  let [low, high] = [0, dates.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (dates[middle]! < date) low = middle + 1;
-    else high = middle;
-  }
-  return dates[low] === date ? low : -1;
+  const at = partitionPoint(dates, (each) => each < date);
+  return dates[at] === date ? at : -1;
 }

@@ -2,8 +2,10 @@
  * The HTTP API of the sandbox bank, as a function from request to response. It serves the merchant calls, which require the
  * bank's secret, and the payment page for buyers.
  */
+
 import { z } from 'zod';
 import type { Clock } from '../../../../env/env.js';
+import { parseJson } from '../../../../env/json.js';
 import type { HttpRequest, HttpResponse } from '../../http-exchange.js';
 import { type Bank, BankRefusal } from './bank.js';
 import type { Account } from './book.js';
@@ -144,12 +146,8 @@ export class BankApi {
 }
 
 function parse<T>(shape: z.ZodType<T>, body: string): T {
-  let value: unknown;
-  try {
-    value = JSON.parse(body);
-  } catch {
-    throw new BankRefusal('INVALID_REQUEST', 'the request body is not valid JSON');
-  }
+  const value = parseJson(body);
+  if (value === undefined) throw new BankRefusal('INVALID_REQUEST', 'the request body is not valid JSON');
   const parsed = shape.safeParse(value);
   if (parsed.success) return parsed.data;
   throw new BankRefusal('INVALID_REQUEST', z.prettifyError(parsed.error));
