@@ -86,15 +86,11 @@ export function processTerminal(): Terminal {
     now: () => Date.now(),
     pause: (ms) => sleep(ms),
     async ask(question) {
-      const lines = createInterface({ input: process.stdin, output: process.stderr });
-      try {
-        return await new Promise((resolve) => {
-          lines.once('close', () => resolve(''));
-          lines.question(question, resolve);
-        });
-      } finally {
-        lines.close();
-      }
+      using lines = createInterface({ input: process.stdin, output: process.stderr });
+      return await new Promise((resolve) => {
+        lines.once('close', () => resolve(''));
+        lines.question(question, resolve);
+      });
     },
     inIsTty: process.stdin.isTTY === true,
     async readInput(enough) {

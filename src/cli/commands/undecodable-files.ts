@@ -71,21 +71,18 @@ function textFaults(path: string, read: (path: string) => string): Undecodable[]
 }
 
 async function feedFaults(path: string, encoding: string | undefined): Promise<Undecodable[]> {
-  const feed = await openFeed(path, encoding).catch((error: unknown) => {
-    if (!(error instanceof TimetableError)) throw error;
+  using feed = await openFeed(path, encoding).catch((error: unknown) => {
+    if (error instanceof TimetableError) return undefined;
+    throw error;
   });
   if (feed === undefined) return [];
   const found: Undecodable[] = [];
-  try {
-    for (const file of feed.used) {
-      const origin = feed.originOf(file);
-      await checkedEncoding(feed.read(file), origin).catch((error: unknown) => {
-        if (!(error instanceof EncodingError)) throw error;
-        found.push({ path: origin.path, message: `${origin.path}:${error.line}: ${error.message}` });
-      });
-    }
-  } finally {
-    feed.close();
+  for (const file of feed.used) {
+    const origin = feed.originOf(file);
+    await checkedEncoding(feed.read(file), origin).catch((error: unknown) => {
+      if (!(error instanceof EncodingError)) throw error;
+      found.push({ path: origin.path, message: `${origin.path}:${error.line}: ${error.message}` });
+    });
   }
   return found;
 }

@@ -40,10 +40,7 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
   readonly #lastErrorReasons = new Map<string, string>();
   #nodeCheckTimer: Timer | undefined;
   #stopping = false;
-  #ended: () => void = () => {};
-  readonly #end = new Promise<void>((resolve) => {
-    this.#ended = resolve;
-  });
+  readonly #end = Promise.withResolvers<void>();
   readonly #stopListening: () => void;
 
   /** @throws RailkvError INVALID_REQUEST, SHUTTING_DOWN */
@@ -173,18 +170,18 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
   }
 
   stop(): Promise<void> {
-    if (this.#stopping) return this.#end;
+    if (this.#stopping) return this.#end.promise;
     this.#stopping = true;
     this.#stopListening();
     this.#nodeCheckTimer?.cancel();
     this.#waiting = [];
     for (const stream of this.#streams.values()) stream.leave();
     if (this.#running === 0 || this.context.lifetime.closed) this.#finish();
-    return this.#end;
+    return this.#end.promise;
   }
 
   #finish(): void {
     for (const stream of this.#streams.values()) stream.end();
-    this.#ended();
+    this.#end.resolve();
   }
 }

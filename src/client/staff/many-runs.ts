@@ -110,9 +110,7 @@ export class ManyRuns {
    * counted.
    */
   async #orders(run: RunKey, read: ReadCallOptions): Promise<Order[]> {
-    const orders: Order[] = [];
-    for await (const order of this.staff.orders(run, read)) orders.push(order);
-    return orders;
+    return await Array.fromAsync(this.staff.orders(run, read));
   }
 
   async #lines(options: ManyRunsOptions): Promise<string[]> {

@@ -134,8 +134,8 @@ function changesOf(
   const pieces = takeover !== undefined || isRepairable ? (owners.piecesOf(group) ?? []) : [];
   const cuts = pieces.slice(1).map(
     ({ range, owner, isKept }): PlannedCut => ({
-      start: hex(range.start),
-      end: hex(range.end),
+      start: range.start.toHex(),
+      end: range.end.toHex(),
       owner,
       child: isKept ? owner : newGroup(),
     }),
@@ -150,8 +150,6 @@ function changesOf(
     hasSoldThem: cuts.length > 0 && (takeover === undefined || wasNotCut),
   };
 }
-
-const hex = (key: Uint8Array): string => Buffer.from(key).toString('hex');
 
 function whyImpossible(
   { group, range, replica, isPending }: Claimant,

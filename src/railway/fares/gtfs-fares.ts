@@ -17,7 +17,7 @@ export const isGtfsFile = (name: string): boolean => GTFS_FILE.test(name);
 /** @returns why a zip archive is not a feed, or undefined if it is one */
 export async function whyNoFeed(path: string): Promise<string | undefined> {
   try {
-    (await openFeed(path)).close();
+    (await openFeed(path))[Symbol.dispose]();
     return undefined;
   } catch (error) {
     if (error instanceof TimetableError) return error.message;

@@ -60,22 +60,18 @@ export async function loadTrialFares(path: string, encoding?: string): Promise<F
 
 /** Returns each station once, with the coordinates of the first of its stops that has some. */
 async function readPlaces(path: string, encoding: string | undefined): Promise<Place[]> {
-  const feed = await openFeed(path, encoding);
-  try {
-    // The warnings are discarded, because the import reports them.
-    const findings = new Findings();
-    const stations = await readStations(feed, findings);
-    const places = new Map<string, Place>();
-    for await (const row of readTable(feed, 'stops.txt', { required: ['stop_id'] }, findings)) {
-      const station = stations.get(row.get('stop_id'));
-      if (station === undefined || places.get(station.code)?.point !== undefined) continue;
-      const { code, name } = station;
-      places.set(code, { code, name, point: pointAt(row.get('stop_lat'), row.get('stop_lon')) });
-    }
-    return [...places.values()];
-  } finally {
-    feed.close();
+  using feed = await openFeed(path, encoding);
+  // The warnings are discarded, because the import reports them.
+  const findings = new Findings();
+  const stations = await readStations(feed, findings);
+  const places = new Map<string, Place>();
+  for await (const row of readTable(feed, 'stops.txt', { required: ['stop_id'] }, findings)) {
+    const station = stations.get(row.get('stop_id'));
+    if (station === undefined || places.get(station.code)?.point !== undefined) continue;
+    const { code, name } = station;
+    places.set(code, { code, name, point: pointAt(row.get('stop_lat'), row.get('stop_lon')) });
   }
+  return [...places.values()];
 }
 
 /** Feeds write 0, 0 for a position that they do not know. */

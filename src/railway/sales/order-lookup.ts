@@ -36,9 +36,7 @@ export async function ordersOfReference(
 ): Promise<ListedOrder[]> {
   const address = parseOrderReference(reference);
   if (address === undefined) return [];
-  const found: ListedOrder[] = [];
-  for await (const order of staff.orders(address, { ...call, orderId: address.orderId })) found.push(order);
-  return found;
+  return await Array.fromAsync(staff.orders(address, { ...call, orderId: address.orderId }));
 }
 
 const isOfDay = (order: ListedOrder, day: Day): boolean =>

@@ -12,7 +12,7 @@ import { ZipArchive, ZipError } from '../../text/zip-archive.js';
 import { type FeedFiles, feedFiles, ignoredFiles, usedFiles } from './feed-files.js';
 import { TimetableError } from './finding.js';
 
-export interface FeedSource {
+export interface FeedSource extends Disposable {
   /** The tables that an import or the fares can read. */
   readonly used: readonly string[];
   /** The tables that railkv never reads. */
@@ -26,7 +26,6 @@ export interface FeedSource {
   originOf(file: string): TextOrigin;
   /** Streams a file, which must exist. @throws TimetableError during the iteration if it is unreadable, corrupt or too large */
   read(file: string): AsyncIterable<Buffer>;
-  close(): void;
 }
 
 /** @throws TimetableError unless `path` holds exactly one feed */
@@ -48,7 +47,7 @@ async function openFolder(path: string, encoding: string | undefined): Promise<F
   return {
     ...lookup(files, path, encoding),
     read: (file) => contentOfFile(join(path, files.paths.get(file) ?? file)),
-    close: () => undefined,
+    [Symbol.dispose]: () => undefined,
   };
 }
 
@@ -56,7 +55,7 @@ const lookup = (
   files: FeedFiles,
   path: string,
   encoding: string | undefined,
-): Omit<FeedSource, 'read' | 'close'> => ({
+): Omit<FeedSource, 'read' | typeof Symbol.dispose> => ({
   originOf: (file) => ({ path: join(path, files.paths.get(file) ?? file), encoding }),
   used: usedFiles(files),
   ignored: ignoredFiles(files),
@@ -77,7 +76,7 @@ async function openArchive(path: string, encoding: string | undefined): Promise<
     return {
       ...lookup(files, path, encoding),
       read: (file) => contentOf(archive, entries.get(files.paths.get(file) ?? ''), path),
-      close: () => archive.close(),
+      [Symbol.dispose]: () => archive.close(),
     };
   } catch (error) {
     archive.close();

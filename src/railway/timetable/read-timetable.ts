@@ -53,69 +53,65 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
   if (!Number.isInteger(options.days) || options.days < 1 || options.days > DAYS_MAX)
     throw new TimetableError(`cannot import ${options.days} days: the range is 1 to ${DAYS_MAX}`);
   const findings = new Findings();
-  const feed = await openFeed(path, options.encoding);
-  try {
-    const agencies = await readAgencies(feed, findings);
-    const today = dateIn(agencies.timezone, options.nowMs);
-    const from = parseDate(options.from, today);
-    const as = options.as === undefined ? from : parseDate(options.as, today);
-    if (as <= '1970-01-01')
-      throw new TimetableError(`cannot publish runs on ${as}: the earliest date is 1970-01-02`);
-    const translations = await readTranslations(feed, findings);
-    const stations = await readStations(feed, findings, options.railway, translations);
-    const { lineBy = 'route', numberBy } = options;
-    const trainLines = TrainLines.parse(lineBy);
-    const columns = { lineBy: trainLines === undefined ? lineBy : 'route', numberBy };
-    const routes = await readRoutes(feed, agencies, columns, findings);
-    const routeNames = [...routes.values()].flatMap(({ shortName, longName }) => [shortName, longName]);
-    translations.warnOfUnknown(findings, 'routes', routes, new Set(routeNames));
-    const calendar = await readCalendar(feed, from, options.days, findings);
-    await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
-    const modes = new Set<Mode>(options.modes ?? ['rail']);
-    const parts = { feed, findings, stations, routes, calendar, modes, numberBy, trainLines };
-    const trips = await readTrips(parts, translations);
-    const inSeat = await readInSeatTransfers(feed, findings);
-    const { timezone } = agencies;
-    const lines = new Set(
-      trainLines?.all() ?? [...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line),
-    );
-    const termini = trips.flatMap(({ stations: calls }): Termini[] =>
-      calls.length === 0 ? [] : [[calls[0]!.code, calls.at(-1)!.code]],
-    );
-    const input: PlannerInput = {
-      options,
-      lineIds: new Map(),
-      findings,
-      calendar,
-      calendarFile: feed.has('calendar.txt') ? 'calendar.txt' : 'calendar_dates.txt',
-      stations,
-      entries: await catalogueEntries(parts, translations, trips, termini),
-      termini,
-      trips,
-      throughTrains: new ThroughTrains(trips, inSeat),
-      transfers: await readTransfers({ feed, findings, stations, routes }),
-      ignoredFiles: feed.ignored,
-      lines,
-      from,
-      as,
-      timezone,
-      today,
-    };
-    const lineIds = await lineIdsOf(input);
-    const all = trainLines?.all() ?? [...routes.values()].map((route) => route.line);
-    const selected = options.lines && selectLines(options.lines, new Set(all), lineIds);
-    const withNeighbours = input.transfers?.some(rankOf)
-      ? await readNeighbours({ ...input, lineIds }, parts, inSeat)
-      : undefined;
-    return new Planner({
-      ...input,
-      lineIds,
-      withNeighbours,
-      options: { ...options, lines: selected },
-    }).plan();
-  } finally {
-    feed.close();
-  }
+  using feed = await openFeed(path, options.encoding);
+  const agencies = await readAgencies(feed, findings);
+  const today = dateIn(agencies.timezone, options.nowMs);
+  const from = parseDate(options.from, today);
+  const as = options.as === undefined ? from : parseDate(options.as, today);
+  if (as <= '1970-01-01')
+    throw new TimetableError(`cannot publish runs on ${as}: the earliest date is 1970-01-02`);
+  const translations = await readTranslations(feed, findings);
+  const stations = await readStations(feed, findings, options.railway, translations);
+  const { lineBy = 'route', numberBy } = options;
+  const trainLines = TrainLines.parse(lineBy);
+  const columns = { lineBy: trainLines === undefined ? lineBy : 'route', numberBy };
+  const routes = await readRoutes(feed, agencies, columns, findings);
+  const routeNames = [...routes.values()].flatMap(({ shortName, longName }) => [shortName, longName]);
+  translations.warnOfUnknown(findings, 'routes', routes, new Set(routeNames));
+  const calendar = await readCalendar(feed, from, options.days, findings);
+  await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
+  const modes = new Set<Mode>(options.modes ?? ['rail']);
+  const parts = { feed, findings, stations, routes, calendar, modes, numberBy, trainLines };
+  const trips = await readTrips(parts, translations);
+  const inSeat = await readInSeatTransfers(feed, findings);
+  const { timezone } = agencies;
+  const lines = new Set(
+    trainLines?.all() ?? [...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line),
+  );
+  const termini = trips.flatMap(({ stations: calls }): Termini[] =>
+    calls.length === 0 ? [] : [[calls[0]!.code, calls.at(-1)!.code]],
+  );
+  const input: PlannerInput = {
+    options,
+    lineIds: new Map(),
+    findings,
+    calendar,
+    calendarFile: feed.has('calendar.txt') ? 'calendar.txt' : 'calendar_dates.txt',
+    stations,
+    entries: await catalogueEntries(parts, translations, trips, termini),
+    termini,
+    trips,
+    throughTrains: new ThroughTrains(trips, inSeat),
+    transfers: await readTransfers({ feed, findings, stations, routes }),
+    ignoredFiles: feed.ignored,
+    lines,
+    from,
+    as,
+    timezone,
+    today,
+  };
+  const lineIds = await lineIdsOf(input);
+  const all = trainLines?.all() ?? [...routes.values()].map((route) => route.line);
+  const selected = options.lines && selectLines(options.lines, new Set(all), lineIds);
+  const withNeighbours = input.transfers?.some(rankOf)
+    ? await readNeighbours({ ...input, lineIds }, parts, inSeat)
+    : undefined;
+  return new Planner({
+    ...input,
+    lineIds,
+    withNeighbours,
+    options: { ...options, lines: selected },
+  }).plan();
 }
 
 /** Reads the trips around the requested dates. Their warnings are dropped, because they are not published. */

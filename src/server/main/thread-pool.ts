@@ -4,6 +4,7 @@
  * it, and `railkv serve` runs itself again with the variable set.
  */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { constants } from 'node:os';
 import { listenForStop } from '../../env/stop-signals.js';
 
@@ -40,12 +41,8 @@ export async function runAgainWithThreadPool(
   void signals.asked.then((signal) => child.kill(signal === 'SIGHUP' ? 'SIGTERM' : signal));
   void signals.insisted.then((signal) => child.kill(signal === 'SIGHUP' ? 'SIGTERM' : signal));
   try {
-    return await new Promise<number>((resolve, reject) => {
-      child.once('error', reject);
-      child.once('exit', (code, signal) =>
-        resolve(code ?? 128 + (constants.signals[signal ?? 'SIGKILL'] ?? 0)),
-      );
-    });
+    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
+    return code ?? 128 + (constants.signals[signal ?? 'SIGKILL'] ?? 0);
   } finally {
     signals.release();
   }

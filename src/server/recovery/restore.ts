@@ -185,8 +185,7 @@ export function planRestore(
   const hadPayments = hasOrderLists || takesPayments;
   // A line without runs counts too, because the lost period may have published and sold some.
   const stopsSales = hadPayments || groups.some(({ group, range }) => sellsTickets(group, range));
-  const placementRows = new Map<string, Uint8Array>();
-  for (const [key, value] of rows) if (IS_COPIED[parseRow(key).kind]) placementRows.set(key, value);
+  const placementRows = new Map(rows.entries().filter(([key]) => IS_COPIED[parseRow(key).kind]));
   const formerAgencies = settings.trustedAgencies ?? [];
   if (formerAgencies.length > 0)
     placementRows.set(

@@ -48,7 +48,7 @@ function unlessGone(error: unknown): void {
 
 /** Reads the whole file, because LevelDB would silently skip an unreadable part in the middle. @returns the first block read */
 async function contents(path: string): Promise<Buffer> {
-  return await using(path, async (file) => {
+  return await withFile(path, async (file) => {
     const piece = Buffer.allocUnsafe(PIECE_BYTES);
     const { bytesRead: first } = await file.read(piece, 0, PIECE_BYTES, 0);
     const start = Buffer.from(piece.subarray(0, first));
@@ -59,19 +59,15 @@ async function contents(path: string): Promise<Buffer> {
 }
 
 const readable = (path: string): Promise<unknown> =>
-  using(path, (file) => file.read(Buffer.allocUnsafe(1), 0, 1, 0));
+  withFile(path, (file) => file.read(Buffer.allocUnsafe(1), 0, 1, 0));
 
-async function using<T>(
+async function withFile<T>(
   path: string,
   use: (file: Awaited<ReturnType<typeof open>>) => Promise<T>,
 ): Promise<T> {
   try {
-    const file = await open(path);
-    try {
-      return await use(file);
-    } finally {
-      await file.close();
-    }
+    await using file = await open(path);
+    return await use(file);
   } catch (error) {
     throw unusable(path, error);
   }

@@ -114,12 +114,8 @@ async function makeDirectory(directory: string): Promise<void> {
 
 /** Syncs a directory. A new file is durable only once its directory entry is. */
 export async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(directory, 'r');
+  await handle.sync();
 }
 
 function isMissing(error: unknown): boolean {

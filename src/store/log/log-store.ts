@@ -145,8 +145,7 @@ export class LogStore {
    * compact.
    */
   holdings(): readonly Holding[] {
-    let liveBytes = 0;
-    for (const log of this.#logs.values()) liveBytes += log.bytes;
+    const liveBytes = this.#logs.values().reduce((sum, log) => sum + log.bytes, 0);
     return [{ owner: 'logs', ranges: [ENTRIES], liveBytes }];
   }
 

@@ -20,10 +20,8 @@ export interface BucketLocation {
   readonly changed: LoadedBucket | undefined;
 }
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-
 export const corruptBucket = (group: GroupId, bucket: BucketId, fault: string): StoreError =>
-  new StoreError('DAMAGED', `group ${group}, bucket ${hex(Buffer.from(bucket, 'latin1'))}: ${fault}`);
+  new StoreError('DAMAGED', `group ${group}, bucket ${Buffer.from(bucket, 'latin1').toHex()}: ${fault}`);
 
 /** @returns the value without its checksum  @throws StoreError DAMAGED */
 export function storedValue(
@@ -33,7 +31,7 @@ export function storedValue(
   sealed: Uint8Array,
 ): Uint8Array {
   const value = verifyChecksum(key, sealed);
-  if (value === undefined) throw corruptBucket(group, bucket, `the value of key 0x${hex(key)} is corrupt`);
+  if (value === undefined) throw corruptBucket(group, bucket, `the value of key 0x${key.toHex()} is corrupt`);
   return value;
 }
 
@@ -70,7 +68,7 @@ export async function readBucket(
     for await (const pairs of scanAll(snapshot, tableRange(TABLE_ROWS, span), chunkBytes))
       for (const { key, value } of pairs) {
         const row = decodeRowKey(key)?.row;
-        if (row === undefined) throw corruptBucket(group, bucket, `${hex(key)} is not the key of a row`);
+        if (row === undefined) throw corruptBucket(group, bucket, `${key.toHex()} is not the key of a row`);
         if (!changes.has(row)) take(row, key, storedValue(group, bucket, key, value));
       }
     expected ??= storedDigest(group, bucket, digestKey, (await snapshot.getMany([digestKey]))[0]);

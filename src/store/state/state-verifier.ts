@@ -16,8 +16,6 @@ import {
 import { addDigest, type Digest, formatDigest, rowHash, sameDigest, ZERO_DIGEST } from './digest.js';
 import { decodeDigestKey, decodeRowKey, isAppendOnly, owns, type Span } from './physical-key.js';
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-
 export class StateVerifier {
   readonly #expected = new Map<BucketId, BucketDigest>();
   #bucket: BucketId | undefined;
@@ -36,14 +34,14 @@ export class StateVerifier {
 
   /** @returns the value without its checksum */
   verifiedValue(key: Uint8Array, sealed: Uint8Array): Uint8Array {
-    return verifyChecksum(key, sealed) ?? this.#fail(`the value of key 0x${hex(key)} is corrupt`);
+    return verifyChecksum(key, sealed) ?? this.#fail(`the value of key 0x${key.toHex()} is corrupt`);
   }
 
   takeDigest(key: Uint8Array, value: Uint8Array): void {
     const bucket = decodeDigestKey(key);
     const digest = decodeBucketDigest(value);
     if (bucket === undefined || digest === undefined || this.#expected.has(bucket))
-      this.#fail(`${hex(key)} is not a valid bucket digest`);
+      this.#fail(`${key.toHex()} is not a valid bucket digest`);
     this.#expected.set(bucket, digest);
     this.digest = addDigest(this.digest, digest.digest);
   }
@@ -51,7 +49,7 @@ export class StateVerifier {
   takeRow(key: Uint8Array, value: Uint8Array): void {
     const at = decodeRowKey(key);
     if (at === undefined || !owns(this.spans, at.bucket, at.row))
-      this.#fail(`${hex(key)} is not a row of this group`);
+      this.#fail(`${key.toHex()} is not a row of this group`);
     this.rows += 1;
     if (at.bucket !== this.#bucket) {
       this.#endBucket();
@@ -69,7 +67,7 @@ export class StateVerifier {
     const expected = this.#expected.get(bucket);
     if (expected === undefined || !sameBucketDigest(expected, found))
       this.#fail(
-        `bucket ${hex(Buffer.from(bucket, 'latin1'))} has ${found.rows} rows with digest ${formatDigest(found.digest)}, ` +
+        `bucket ${Buffer.from(bucket, 'latin1').toHex()} has ${found.rows} rows with digest ${formatDigest(found.digest)}, ` +
           `not ${expected?.rows ?? 0} with ${formatDigest(expected?.digest ?? ZERO_DIGEST)}`,
       );
     this.#expected.delete(bucket);
@@ -80,7 +78,7 @@ export class StateVerifier {
     this.#endBucket();
     const [missing] = this.#expected.keys();
     if (missing !== undefined)
-      this.#fail(`the rows of bucket ${hex(Buffer.from(missing, 'latin1'))} are missing`);
+      this.#fail(`the rows of bucket ${Buffer.from(missing, 'latin1').toHex()} are missing`);
     if (!sameDigest(this.digest, digest))
       this.#fail(`its digest is ${formatDigest(this.digest)}, not ${formatDigest(digest)}`);
   }

@@ -79,9 +79,7 @@ export function outlineJson(plan: TimetablePlan) {
 }
 
 function countFindings(plan: TimetablePlan): number {
-  let count = 0;
-  for (const each of plan.findingCounts.values()) count += each;
-  return count;
+  return plan.findingCounts.values().reduce((sum, count) => sum + count, 0);
 }
 
 /** Returns the cities in which the plan's trains call at several stations, the largest first. */

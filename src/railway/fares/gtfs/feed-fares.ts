@@ -48,22 +48,18 @@ const FARE_FILES = [
  */
 export async function readFeedFares(path: string, sold: SoldFares = {}): Promise<FeedFares | undefined> {
   const hash = createHash('sha256').update(JSON.stringify([sold.fareProduct, sold.fareMedium]));
-  const feed = hashing(await openFeed(path, sold.faresEncoding), hash);
-  try {
-    const misnamed = FARE_FILES.find((file) => feed.isMisnamed(file));
-    if (misnamed !== undefined) throw new TimetableError(feed.missing(misnamed));
-    const v2 = await readFaresV2(feed, sold);
-    const rules = v2 ?? (await readFaresV1(feed));
-    if (rules !== undefined && v2 === undefined && (sold.fareProduct ?? sold.fareMedium) !== undefined)
-      throw new TimetableError(
-        'a fare product or medium is named, but the feed has only GTFS-Fares v1, which has neither',
-      );
-    if (rules === undefined) return undefined;
-    const fares = await faresOf(feed, rules, v2 === undefined ? 1 : 2);
-    return { ...fares, hash: hash.digest('hex') };
-  } finally {
-    feed.close();
-  }
+  using feed = hashing(await openFeed(path, sold.faresEncoding), hash);
+  const misnamed = FARE_FILES.find((file) => feed.isMisnamed(file));
+  if (misnamed !== undefined) throw new TimetableError(feed.missing(misnamed));
+  const v2 = await readFaresV2(feed, sold);
+  const rules = v2 ?? (await readFaresV1(feed));
+  if (rules !== undefined && v2 === undefined && (sold.fareProduct ?? sold.fareMedium) !== undefined)
+    throw new TimetableError(
+      'a fare product or medium is named, but the feed has only GTFS-Fares v1, which has neither',
+    );
+  if (rules === undefined) return undefined;
+  const fares = await faresOf(feed, rules, v2 === undefined ? 1 : 2);
+  return { ...fares, hash: hash.digest('hex') };
 }
 
 /** Adds each file that is read to its end to `hash`. A partial read is left out, because its length depends on timing. */

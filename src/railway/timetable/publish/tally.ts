@@ -94,7 +94,5 @@ export function countRefused(tally: Tally, reason: string, message: string, exam
 }
 
 export function refusedRuns(tally: Tally): number {
-  let count = 0;
-  for (const each of tally.refused.values()) count += each.count;
-  return count;
+  return tally.refused.values().reduce((sum, { count }) => sum + count, 0);
 }

@@ -66,10 +66,8 @@ export class BucketLoads<Answer> {
    */
   async hold(): Promise<() => void> {
     if (this.#held !== undefined) fail('bucket loads are already held by another caller');
-    let release = (): void => undefined;
-    this.#held = new Promise<void>((resolve) => {
-      release = resolve;
-    });
+    const { promise, resolve: release } = Promise.withResolvers<void>();
+    this.#held = promise;
     while (this.#begun.size > 0) {
       const begun = [...this.#loading].filter(([bucket]) => this.#begun.has(bucket));
       await Promise.allSettled(begun.map(([, { done }]) => done));

@@ -126,9 +126,7 @@ export class Checkpoints {
 
   /** The approximate size of the entries that are kept only for a backup or a snapshot. */
   get pinnedBytes(): number {
-    let bytes = 0;
-    for (const [{ log }, to] of this.#pinned) bytes += log.bytesUpTo(to);
-    return bytes;
+    return this.#pinned.entries().reduce((bytes, [{ log }, to]) => bytes + log.bytesUpTo(to), 0);
   }
 
   /**

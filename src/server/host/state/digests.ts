@@ -53,9 +53,7 @@ export class Digests {
 
   /** The number of groups whose digests currently differ without a majority. */
   get disputed(): number {
-    let count = 0;
-    for (const { replica } of this.#groups.values()) if (replica.divergence !== undefined) count += 1;
-    return count;
+    return [...this.#groups.values()].filter(({ replica }) => replica.divergence !== undefined).length;
   }
 
   took(replica: HostedReplica, index: LogIndex, digest: Digest): void {
