@@ -46,8 +46,10 @@ export interface TlsFileOptions extends CertificateNeeds {
 }
 
 /** The PEM texts in use. A text is empty if its file is not configured. */
-export interface TlsTexts {
+export interface TlsMaterial {
+  /** One or more CA certificates in PEM. The peer's certificate must chain to one of them. */
   readonly ca: string;
+  /** This process's certificate in PEM, optionally followed by its chain. */
   readonly cert: string;
   readonly key: string;
 }
@@ -76,7 +78,7 @@ interface Verdict {
 
 export class TlsFiles {
   /** It is the same object until a file is reloaded. */
-  current: TlsTexts;
+  current: TlsMaterial;
   readonly #ca: FileSet<CaFile> | undefined;
   readonly #own: FileSet<KeyPair> | undefined;
   readonly #listeners: (() => void)[] = [];
@@ -129,7 +131,7 @@ export class TlsFiles {
     return { certificates: [{ use, file: own.cert, ...validity, limitedBy }], findings };
   }
 
-  #adopt(): TlsTexts {
+  #adopt(): TlsMaterial {
     const pair = this.#own?.value;
     this.#verdict = pair && this.#judge(pair);
     this.#excused = this.#excused.filter((each) => this.#verdict?.faults.some(({ check }) => check === each));

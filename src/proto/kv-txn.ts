@@ -19,8 +19,11 @@ export const LOCK_QUEUE_BYTES_MAX = 256 * 1024;
 const OPERATOR_MAX = 3;
 const KEY = /^\P{Cs}+$/u;
 
-/** An invalid field. The field's name followed by the message is a sentence. */
-interface Problem {
+/**
+ * An invalid field of a request. The field's name followed by the message is a sentence. It becomes an INVALID_REQUEST error before
+ * proposing, or a refusal at apply time.
+ */
+export interface Problem {
   readonly field: string;
   readonly message: string;
 }

@@ -13,6 +13,7 @@ import { levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../raft/ids.js';
 import type { KeyRange } from '../rules/cluster/range-map.js';
 import { majorityOf } from '../rules/quorums.js';
+import type { Member } from '../store/state/group-meta.js';
 import { BUCKET_PLACEMENT } from '../store/state/key-bytes.js';
 import { type GroupIntent, intentFromWire, intentToWire, type WantedState, wantedState } from './intent.js';
 
@@ -53,12 +54,6 @@ export interface PlacedNode {
   readonly lost: boolean;
 }
 
-export interface PlacedReplica {
-  readonly replica: ReplicaId;
-  readonly node: string;
-  readonly learner: boolean;
-}
-
 /**
  * A group id that is reserved for the child of a split. The reservation is valid only while the parent group still has this
  * `rangeVersion`. Every split increases that counter, so only one split can use the reserved id.
@@ -74,7 +69,7 @@ export interface PlacedGroup {
   readonly range: KeyRange;
   readonly epoch: Epoch;
   /** The first replica is the preferred leader. */
-  readonly replicas: readonly PlacedReplica[];
+  readonly replicas: readonly Member[];
   readonly ackQuorum: number;
   /** The revision of group 0 at which this descriptor last changed. */
   readonly revision: number;
@@ -226,9 +221,7 @@ export function groupFromWire(wire: pb.GroupDescriptor.$Properties): PlacedGroup
   };
 }
 
-export const replicasFromWire = (
-  replicas: readonly pb.Replica.$Properties[] | null | undefined,
-): PlacedReplica[] =>
+export const replicasFromWire = (replicas: readonly pb.Replica.$Properties[] | null | undefined): Member[] =>
   (replicas ?? []).map((replica) => ({
     replica: replica.replicaId ?? 0,
     node: replica.nodeId ?? '',
@@ -250,7 +243,7 @@ export function routeToWire(group: PlacedGroup, leader: ReplicaId): pb.Route.$Pr
   };
 }
 
-const replicaToWire = (replica: PlacedReplica): pb.Replica.$Properties => ({
+const replicaToWire = (replica: Member): pb.Replica.$Properties => ({
   replicaId: replica.replica,
   nodeId: replica.node,
   learner: replica.learner,

@@ -8,7 +8,8 @@ import type { Epoch } from '../proto/epoch.js';
 import type { pb } from '../proto/index.js';
 import { type GroupId, type ReplicaId, recoveryEpochOf, type Term } from '../raft/ids.js';
 import type { KeyRange } from '../rules/cluster/range-map.js';
-import { type PlacedGroup, type PlacedReplica, replicasFromWire } from './descriptor.js';
+import type { Member } from '../store/state/group-meta.js';
+import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 import { type GroupRequest, requestToWire } from './intent.js';
 import { keptAfter } from './kept-ack-quorum.js';
 import { GROUPS_MAX, REPLICAS_MAX } from './placement-check.js';
@@ -22,7 +23,7 @@ export const REPORTS_PER_ENTRY_MAX = 4_096;
 export interface LeaderReport {
   readonly group: number;
   readonly epoch: Epoch;
-  readonly replicas: readonly PlacedReplica[];
+  readonly replicas: readonly Member[];
   readonly ackQuorum: number;
   readonly leader: ReplicaId;
   readonly term: Term;
@@ -140,8 +141,8 @@ function groupAfterReport(
 }
 
 /** Sorts the reported replicas so that existing ones keep their order, because the first is the preferred leader. */
-function inOrder(held: PlacedGroup, replicas: readonly PlacedReplica[]): PlacedReplica[] {
-  const place = (replica: PlacedReplica): number => {
+function inOrder(held: PlacedGroup, replicas: readonly Member[]): Member[] {
+  const place = (replica: Member): number => {
     const at = held.replicas.findIndex((known) => known.replica === replica.replica);
     return at < 0 ? held.replicas.length : at;
   };
@@ -149,10 +150,7 @@ function inOrder(held: PlacedGroup, replicas: readonly PlacedReplica[]): PlacedR
 }
 
 /** Moves the voter `preferred` to the front, which makes it the preferred leader. Returns the same array if nothing changes. */
-export function preferring(
-  replicas: readonly PlacedReplica[],
-  preferred: ReplicaId,
-): readonly PlacedReplica[] {
+export function preferring(replicas: readonly Member[], preferred: ReplicaId): readonly Member[] {
   const found = replicas.find(({ replica, learner }) => replica === preferred && !learner);
   if (found === undefined || replicas[0] === found) return replicas;
   return [found, ...replicas.filter((replica) => replica !== found)];

@@ -1,8 +1,9 @@
 /** Creates certificates for test clusters in a temporary directory, and the TLS options that use them. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TlsMaterial } from '../../src/edge/identity/tls-source.js';
+import type { TlsMaterial } from '../../src/env/tls-files.js';
 import {
   makeAuthorities,
   makeCaller,

@@ -124,11 +124,7 @@ export class ClusterCalls implements ClusterApi {
   async *exportReplica(
     node: string,
     group: number,
-    options: CallOptions & {
-      readonly confirmed?: boolean;
-      readonly minIndex?: number;
-      readonly urgent?: boolean;
-    } = {},
+    options: Parameters<ClusterApi['exportReplica']>[2] = {},
   ): AsyncGenerator<pb.SnapshotChunk, void, undefined> {
     const request = {
       group,

@@ -5,7 +5,7 @@ import { pb } from '../../proto/index.js';
 import { ORDERS, PAYMENTS } from '../../proto/services.js';
 import { formatOrderReference } from '../../rules/orders/order-reference.js';
 import { hasChoices } from '../../rules/orders/passenger-choices.js';
-import type { BuyerOption, CallOptions, ReadLevel } from '../call-options.js';
+import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { NOT_AFTER_MS_MAX } from '../delivery/command.js';
 import { makeOrderId } from '../delivery/request-id.js';
@@ -260,15 +260,7 @@ export class Orders implements OrdersApi {
     return linkFrom(await this.services.ask(PAYMENTS.begin, request, { ...options, preferred }));
   }
 
-  async get(
-    reference: string,
-    options: CallOptions &
-      BuyerOption & {
-        readonly barcodes?: boolean;
-        readonly skipProvider?: boolean;
-        readonly read?: ReadLevel;
-      } = {},
-  ): Promise<PlacedOrder> {
+  async get(reference: string, options: Parameters<OrdersApi['get']>[1] = {}): Promise<PlacedOrder> {
     const request = {
       ...orderRequest(reference, options),
       ...(options.barcodes && { barcodes: true }),

@@ -194,13 +194,7 @@ export class Tickets implements TicketsApi {
 
   async *runs(
     line: string,
-    options: ReadCallOptions & {
-      readonly date?: string;
-      readonly suspended?: boolean;
-      readonly cancelled?: boolean;
-      readonly lastDates?: number;
-      readonly nearDate?: string;
-    } = {},
+    options: Parameters<TicketsApi['runs']>[1] = {},
   ): AsyncGenerator<RunSummary, void, undefined> {
     const end = prefixEnd(lineKey(line));
     let at = lineKey(line);

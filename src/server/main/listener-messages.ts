@@ -2,11 +2,12 @@
  * The control messages between the node's thread and the client listener's thread. Calls have their own messages (`relay/`). Only
  * the node's thread reads files and writes logs.
  */
+
 import type { KeyObject } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import type { ListenError } from '../../edge/grpc/listener.js';
-import type { TlsMaterial } from '../../edge/identity/tls-source.js';
 import type { Withdrawals } from '../../edge/identity/withdrawals.js';
+import type { TlsMaterial } from '../../env/tls-files.js';
 import type { Limits } from '../config/limits.js';
 import type { ScrapedStats } from '../http/metrics.js';
 import type { Taken } from '../relay/backpressure.js';

@@ -2,13 +2,14 @@
  * The client listener of a scratch node, on which a sale is rehearsed (`launch/warm-up/`). A node hosts it in its real listener's
  * thread, because each thread compiles its own code. It shares no admission limit, metric or log with the real listener.
  */
+
 import { once } from 'node:events';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { Admission } from '../../edge/admission/admission.js';
-import type { TlsMaterial } from '../../edge/identity/tls-source.js';
 import { NO_WITHDRAWALS } from '../../edge/identity/withdrawals.js';
 import { describe } from '../../env/describe.js';
 import { silentLogger } from '../../env/env.js';
+import type { TlsMaterial } from '../../env/tls-files.js';
 import { ClientServer } from '../grpc/client-server.js';
 import { CallMetrics } from '../http/call-metrics.js';
 import { nothingTaken, takenInTurns } from '../relay/backpressure.js';

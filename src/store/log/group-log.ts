@@ -5,7 +5,7 @@
 
 import { fail } from '../../env/invariant.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../raft/ids.js';
-import type { Configuration, Entry, HardState, SnapshotMetadata } from '../../raft/message.js';
+import type { Entry, HardState, SnapshotMetadata } from '../../raft/message.js';
 import type { RaftStorage } from '../../raft/storage.js';
 import type { Engine } from '../engine.js';
 import { NO_CONFIGURATION } from '../state/group-meta.js';
@@ -63,11 +63,7 @@ export class GroupLog implements RaftStorage {
 
   // --- used by the Raft core ---
 
-  initialState(): {
-    readonly hardState: HardState;
-    readonly configuration: Configuration;
-    readonly applied: LogIndex;
-  } {
+  initialState(): ReturnType<RaftStorage['initialState']> {
     const applied = this.#checkpoint?.index ?? this.#start.index;
     const { term, vote, commit } = this.record.hardState;
     return {

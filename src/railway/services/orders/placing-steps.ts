@@ -20,6 +20,7 @@ import { hasReason } from '../../sales/public-error.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import type { DatedRun, Rooms } from '../rooms/rooms.js';
 import type { Turn } from '../rooms/turn.js';
+import type { WantedSeats } from '../rooms/waitlist.js';
 import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, entryOf, type OrderToList, ordersOf, type Page } from './buyer-orders.js';
 import { checkLimits } from './limits.js';
@@ -27,7 +28,7 @@ import { finishStep, isRefusal, type OperationCall } from './operation-call.js';
 import { faresOf, hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 import type { Pricing } from './pricing.js';
 import { allowsPurchase, type RunPlans, stopOf } from './run-plans.js';
-import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
+import type { SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
 
 /** The timeout for reading the buyer's other orders. It is short because their lines may be unavailable. */
@@ -391,7 +392,7 @@ const passengerFrom = ({ passengerId, preference, seat, kind }: pb.Passenger.$Pr
   ...(kind && { kind }),
 });
 
-export const journeyOf = (intent: OrderIntent): Journey & DatedRun => ({
+export const journeyOf = (intent: OrderIntent): WantedSeats & DatedRun => ({
   run: intent.plan.run,
   departureDay: intent.plan.departureDay,
   class: intent.class,

@@ -1,15 +1,13 @@
 /** Validation of single fields: names (of lines, trains, stations, classes and passengers), dates, counts, ids, keys and values. */
+
 import type { pb } from '../../../proto/index.js';
+import type { Problem } from '../../../proto/kv-txn.js';
 import { memoiseLastRun } from '../../../rules/trains/last-run.js';
 import { NAME_LENGTH_MAX } from '../limits.js';
 
 export { keyProblem, valueProblem } from '../../../proto/kv-txn.js';
 
-/** An invalid field of a request. It becomes an INVALID_REQUEST error before proposing, or a refusal at apply time. */
-export interface Problem {
-  readonly field: string;
-  readonly message: string;
-}
+export type { Problem };
 
 export function countProblem(
   field: string,
