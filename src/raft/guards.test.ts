@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { replicaId } from './ids.js';
 import { RaftLog } from './log.js';
-import { MemoryStorage } from './memory-storage.js';
 import { changeOf, configurationOf, encodeConfChange } from './testing/conf-change-codec.js';
+import { MemoryStorage } from './testing/memory-storage.js';
 import { Network } from './testing/network.js';
 import { entryOf, Solo } from './testing/solo.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { RaftLog } from './log.js';
-import { MemoryStorage } from './memory-storage.js';
 import type { Entry } from './message.js';
 import { configurationOf } from './testing/conf-change-codec.js';
+import { MemoryStorage } from './testing/memory-storage.js';
 import { entryOf } from './testing/solo.js';
 
 /** A log whose entries 2.. have these terms; those up to `stored` are durable. */

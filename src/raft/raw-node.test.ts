@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { MemoryStorage } from './memory-storage.js';
 import type { Entry, Message } from './message.js';
 import { RawNode } from './raw-node.js';
 import { configurationOf, encodeConfChange } from './testing/conf-change-codec.js';
+import { MemoryStorage } from './testing/memory-storage.js';
 import { entryOf, messageOf, Solo } from './testing/solo.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);

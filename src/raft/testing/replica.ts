@@ -4,11 +4,11 @@
  */
 import type { RaftConfig } from '../config.js';
 import type { LogIndex, ReplicaId } from '../ids.js';
-import { MemoryStorage } from '../memory-storage.js';
 import type { Configuration, Entry, Message } from '../message.js';
 import { RawNode } from '../raw-node.js';
 import type { AppendRequest, Ready } from '../ready.js';
 import { decodeConfChange, encodeConfChange } from './conf-change-codec.js';
+import { MemoryStorage } from './memory-storage.js';
 
 export type ReplicaOptions = Partial<Omit<RaftConfig, 'id' | 'storage'>>;
 

@@ -3,10 +3,10 @@
  * output.
  */
 import type { LogIndex, ReplicaId } from '../../../src/raft/ids.js';
-import type { MemoryStorage } from '../../../src/raft/memory-storage.js';
 import type { ConfChange, Configuration, Entry, HardState, Message } from '../../../src/raft/message.js';
 import { RawNode } from '../../../src/raft/raw-node.js';
 import type { AppendRequest, Ready } from '../../../src/raft/ready.js';
+import type { MemoryStorage } from '../../../src/raft/testing/memory-storage.js';
 import type { TraceEvent } from '../../../src/raft/trace.js';
 import { decodeChange, encodeChange } from './conf-change-text.js';
 

@@ -4,8 +4,8 @@
  */
 
 import type { LogIndex, Term } from '../../../src/raft/ids.js';
-import { MemoryStorage } from '../../../src/raft/memory-storage.js';
 import type { Configuration, HardState } from '../../../src/raft/message.js';
+import { MemoryStorage } from '../../../src/raft/testing/memory-storage.js';
 
 export class VeiledStorage extends MemoryStorage {
   readonly #baseIndex: LogIndex;

@@ -13,7 +13,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { CALLS, ORDERS, PAYMENTS, PLACEMENT } from '../../../proto/services.js';
 import type { Fault, OrdersService, PaymentsService } from '../services.js';
 import { type ServedHere, ServicesServer } from './services-server.js';
-import { LIMITS } from './testing.js';
+import { LIMITS } from './testing/limits.js';
 
 const ends: (() => Promise<void>)[] = [];
 afterEach(async () => {

@@ -8,7 +8,7 @@ import type { RailkvClient, SubscribeOptions } from '../../../client/index.js';
 import { call, callerMetadata, testEnv } from '../../../edge/grpc/testing.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { CLUSTER_METADATA, NOTIFICATIONS, ORDERS, PAYMENTS } from '../../../proto/services.js';
-import { LIMITS as LISTENER_LIMITS } from '../grpc/testing.js';
+import { LIMITS as LISTENER_LIMITS } from '../grpc/testing/limits.js';
 import type { Webhook } from '../services.js';
 import {
   type Notifications,

@@ -1,8 +1,8 @@
 /** Commands that make replicas and set how much is printed. */
 
-import { MemoryStorage } from '../../../../src/raft/memory-storage.js';
 import type { Configuration } from '../../../../src/raft/message.js';
 import { configurationOf } from '../../../../src/raft/testing/conf-change-codec.js';
+import { MemoryStorage } from '../../../../src/raft/testing/memory-storage.js';
 import { Arguments } from '../arguments.js';
 import { levelOf } from '../output.js';
 import { Replica, type Settings } from '../replica.js';

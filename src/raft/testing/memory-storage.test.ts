@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { configurationOf } from './conf-change-codec.js';
 import { MemoryStorage } from './memory-storage.js';
-import { configurationOf } from './testing/conf-change-codec.js';
-import { entryOf } from './testing/solo.js';
+import { entryOf } from './solo.js';
 
 const hardState = { term: 3, vote: 1, commit: 2 };
 const one = configurationOf([1], 1);

@@ -1,14 +1,14 @@
 /**
- * An in-memory `RaftStorage` for tests, transcripts and benchmarks. A write is durable immediately. To simulate slow or lost
+ * An in-memory `RaftStorage` for tests and transcripts. A write is durable immediately. To simulate slow or lost
  * writes, the caller delays or drops its calls to `write`.
  */
 
-import { fail } from '../env/invariant.js';
-import type { LogIndex, Term } from './ids.js';
-import type { Configuration, Entry, HardState, SnapshotMetadata } from './message.js';
-import { entryBytes } from './outstanding-bytes.js';
-import type { AppendRequest } from './ready.js';
-import type { RaftStorage } from './storage.js';
+import { fail } from '../../env/invariant.js';
+import type { LogIndex, Term } from '../ids.js';
+import type { Configuration, Entry, HardState, SnapshotMetadata } from '../message.js';
+import { entryBytes } from '../outstanding-bytes.js';
+import type { AppendRequest } from '../ready.js';
+import type { RaftStorage } from '../storage.js';
 
 export class MemoryStorage implements RaftStorage {
   #hardState: HardState;
