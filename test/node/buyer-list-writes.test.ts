@@ -1,4 +1,4 @@
-/** Tests the write of a buyer's list, which leaves no request record, across a split, a restart and an upgrade. */
+/** Tests the write of a buyer's list, which leaves no request record, across a split and a restart. */
 import { afterEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { plainKey } from '../../src/proto/keys.js';

@@ -1,11 +1,14 @@
 /** Tests the request ids that callers choose, through the SDK and the typed calls. `test/sim/repeats` adds splits, moves and crashes. */
+
 import { afterEach, expect, it } from 'vitest';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { KEYS } from '../../src/proto/services.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
+import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
+import type { SimNode } from '../sim/sim-node.js';
 import { connect } from '../sim/split-world.js';
 
 const HOUR = 3_600_000;
@@ -39,6 +42,23 @@ it.each([
   expect(await take('basket-7')).toBe(9);
   await skip(23 * HOUR);
   expect(await take('basket-7')).toBe(left);
+});
+
+it('a write from before the rise to level 32 keeps its recorded result', async () => {
+  const { kv, take } = await start({ versions: { ...VERSIONS, level: 31 } });
+  expect(await take('basket-7')).toBe(9);
+  for (const node of cluster.nodes) {
+    await cluster.finish(node.stop());
+    node.install(VERSIONS);
+    await cluster.finish(node.start());
+  }
+  const isRaised = (node: SimNode) =>
+    (node.replica(PLAIN_GROUP)?.machine as TicketMachine | undefined)?.state.keepsBooks;
+  await cluster.until(() => cluster.nodes.every(isRaised), 'the group uses the format of level 32');
+  expect(await take('basket-8')).toBe(8);
+  expect(await take('basket-7')).toBe(9);
+  expect(await cluster.finish(kv.settle('stock', 'basket-7'))).toMatchObject({ outcome: 'done' });
+  expect((await cluster.finish(kv.get('stock')))?.text).toBe('8');
 });
 
 it('a typed write that is repeated at another node after 23 hours does not overwrite a newer value', async () => {

@@ -128,6 +128,16 @@ describe('an id that the caller chose', () => {
     expect(send(replica, START + 2_000, 'settled', buy('settled')).refusal?.reason).toBe('NOT_YET_ON_SALE');
   });
 
+  it('is kept although a leader that has not heard of the rise writes the previous format', () => {
+    const replica = published();
+    send(replica, START, 'fill', fill('k'));
+    replica.restart();
+    replica.format = BOOKS_ENTRY_FORMAT - 1;
+    send(replica, START, 'take', take('k'));
+    sweep(replica, START + DAY_MS);
+    expect(send(replica, START + DAY_MS, 'take', take('k')).repeated).toBe(true);
+  });
+
   it('follows its run or key through splits', () => {
     const runs = ['G1', 'G10', 'G2'].flatMap((train) =>
       ['2026-12-01', '2026-12-02'].map((date) => ({ ...RUN, train, date })),
