@@ -77,7 +77,7 @@ try {
     receipts,
     await collectEvidence(cluster, join(directory, 'bank'), timetable.runs, receipts),
   );
-  const { linesPerGroup = 1 } = flags;
+  const { linesPerGroup = 'the default' } = flags;
   const figures = {
     timetable: timetable.title,
     linesPerGroup,

@@ -9,6 +9,7 @@ const BENCHMARKS: Readonly<Record<string, string>> = {
   sustained: 'the rate over time while the data grows to many times the cache',
   overload: 'what a cluster does when more is asked of it than it can',
   opening: 'the first seconds of a sale against the warm rate, after a start and after idle minutes',
+  neighbours: 'what a flood on one train costs the other lines of its group',
   failover: 'how long a line sells nothing when its leader is killed',
   sale: 'purchases a second of three nodes, in processes of their own',
   query: 'queries a second, likewise',

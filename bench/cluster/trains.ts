@@ -64,7 +64,7 @@ const planOf = (run: RunKey, coaches: readonly Coach[], dayStartMs: number): Run
   timezone: 'UTC',
 });
 
-/** Registers `lines` railway lines, by default each with its own Raft group, and returns their names. */
+/** Registers `lines` railway lines, and returns their names. */
 export async function registerLines(
   { tickets }: RailkvClient,
   lines: number,

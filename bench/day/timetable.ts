@@ -30,7 +30,7 @@ export const withTimetableOptions = (command: Command, days = 14): Command =>
     .option('--days <n>', 'dates of the timetable', count, days)
     .option('--lines <n>', 'lines of the generated timetable', count, 400)
     .option('--trains <n>', 'trains a day on each of those lines', count, 9)
-    .option('--lines-per-group <n>', 'lines that share a Raft group (default: a group for each line)', count);
+    .option('--lines-per-group <n>', 'lines that share a Raft group (default: that of an import)', count);
 
 export const DAY_S = 86_400;
 const DAYS_AHEAD = 4;

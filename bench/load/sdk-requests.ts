@@ -18,6 +18,8 @@ export interface SdkOptions {
   readonly work: 'buy' | 'query' | 'sold-out';
   readonly read: ReadLevel;
   readonly runs: readonly RunKey[];
+  /** The caller's name, if it is not to be that of the load process. */
+  readonly as?: string;
 }
 
 export const sdkRequests = join(import.meta.dirname, 'sdk-requests.js');
@@ -34,9 +36,9 @@ export async function expectSoldOut(purchased: Promise<unknown>): Promise<void> 
   if (reason !== 'SOLD_OUT') throw new Error(`${reason} instead of SOLD_OUT`);
 }
 
-export const open: Open<SdkOptions> = async ({ dist, seeds, tls, work, read, runs }, caller) => {
+export const open: Open<SdkOptions> = async ({ dist, seeds, tls, work, read, runs, as }, caller) => {
   const sdk = await sdkOf(dist);
-  const client = await sdk.connect({ seeds, caller, ...(tls && { tls }) });
+  const client = await sdk.connect({ seeds, caller: as ?? caller, ...(tls && { tls }) });
   const buy = (n: number): Promise<unknown> => client.tickets.buy(purchase(runs, n, `${caller}-${n}`));
   const refused = (n: number): Promise<void> => expectSoldOut(buy(n));
   const query = (n: number): Promise<unknown> => client.tickets.run(runs[n % runs.length]!, { read });

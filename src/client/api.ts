@@ -296,13 +296,14 @@ export interface TicketsOperatorApi {
   /**
    * Registers lines: ensures that each has a Raft group, and adds its stations to the station catalogue that searches use. The call
    * is idempotent, and meant for the railway's administrators.
-   * @param options.linesPerGroup How many new lines share a group, from 1 (the default) to 64. Lines whose ids are adjacent in
-   *   byte order share one. A line whose id lies within the range of an existing group always joins that group.
+   * @param options.linesPerGroup How many new lines share a group, from 1 to 64. Lines whose ids are adjacent in byte order share
+   *   one. By default, a call with up to 64 lines gives each its own group, and a larger call makes about four groups for each
+   *   node, so pass all lines of a railway in one call. A line whose id lies within the range of an existing group always joins that group.
    * @throws RailkvError INVALID_REQUEST.
    */
   registerLines(
     lines: readonly LineRegistration[],
-    options?: CallOptions & { readonly linesPerGroup?: number },
+    options?: CallOptions & { readonly linesPerGroup?: number | undefined },
   ): Promise<Registration>;
 
   /**

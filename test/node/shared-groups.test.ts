@@ -72,6 +72,25 @@ describe('a registration', () => {
     );
   });
 
+  it.each([
+    [64, 3, 64],
+    [65, 3, 11],
+    [400, 3, 12],
+    [400, 5, 20],
+  ])(
+    'puts %i lines on %i nodes into %i groups by default, whose leaders are spread',
+    async (count, nodes, groups) => {
+      await start({ nodes });
+      const lines = Array.from({ length: count }, (_, at) => ({ line: `l${at}`, name: '-', stations: [] }));
+      expect((await cluster.finish(client.tickets.registerLines(lines))).created).toBe(groups);
+      expect((await cluster.finish(client.tickets.registerLines(lines))).created).toBe(0);
+      await cluster.run(1_000);
+      const led = Object.values(Object.groupBy(await routes(), ({ replicas }) => replicas[0]!.nodeId));
+      expect(led).toHaveLength(nodes);
+      expect(Math.max(...led.map((each) => each!.length))).toBeLessThanOrEqual(Math.ceil(groups / nodes) + 1);
+    },
+  );
+
   it('changes nothing with an invalid number of lines', async () => {
     await start();
     for (const count of [0, 1.5, 65]) expect(await outcome(register(LINES, count))).toBe('INVALID_REQUEST');

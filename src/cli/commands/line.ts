@@ -17,7 +17,7 @@ import { hanging, renderTable, right } from '../output/table.js';
 import { describeVotes } from './group/fault-tolerance.js';
 import { leaderOf, linesSharing, nodesOf, partsOf, votersOf } from './group/route-format.js';
 
-const ISOLATE_NOTES = `Lines share groups after an import with --lines-per-group. Isolate a line before a rush on it, or to give it its own
+const ISOLATE_NOTES = `The lines of a large timetable share groups. Isolate a line before a rush on it, or to give it its own
 ack quorum or leader zone. Its group is split at most twice. No data moves, and sales continue.
 Safe to repeat, also after an interruption. It cannot be undone, because groups are never merged.`;
 

@@ -4,7 +4,11 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
-import { LINES_PER_GROUP_MAX } from '../../rules/cluster/placement-limits.js';
+import {
+  defaultLinesPerGroup,
+  LINES_PER_GROUP_MAX,
+  UNSHARED_LINES_MAX,
+} from '../../rules/cluster/placement-limits.js';
 import { presentStops } from '../../rules/trains/added-stops.js';
 import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import type { TicketsApi } from '../api.js';
@@ -271,14 +275,17 @@ export class Tickets implements TicketsApi {
 
   async registerLines(
     lines: readonly LineRegistration[],
-    { linesPerGroup = 1, ...options }: CallOptions & { readonly linesPerGroup?: number } = {},
+    { linesPerGroup: asked, ...options }: CallOptions & { readonly linesPerGroup?: number | undefined } = {},
   ): Promise<Registration> {
-    if (!Number.isInteger(linesPerGroup) || linesPerGroup < 1 || linesPerGroup > LINES_PER_GROUP_MAX)
+    if (asked !== undefined && (!Number.isInteger(asked) || asked < 1 || asked > LINES_PER_GROUP_MAX))
       throw new RailkvError(
         'INVALID_REQUEST',
-        `linesPerGroup is ${linesPerGroup}: use a whole number from 1 to ${LINES_PER_GROUP_MAX}`,
+        `linesPerGroup is ${asked}: use a whole number from 1 to ${LINES_PER_GROUP_MAX}`,
       );
     const deadline = this.context.commandDeadline({ timeoutMs: REGISTRATION_TIMEOUT_MS, ...options });
+    const needsNodes = asked === undefined && lines.length > UNSHARED_LINES_MAX;
+    const nodes = needsNodes ? (await this.placement.cluster(deadline)).nodes.length : 1;
+    const linesPerGroup = asked ?? defaultLinesPerGroup(lines.length, nodes);
     const registered = new Map<string, Line>();
     let created = 0;
     for (const batch of registrationBatches(lines, linesPerGroup)) {

@@ -25,6 +25,7 @@ export function hostLimits(limits: Limits, cacheBytesMax: number): HostLimits {
     digestLogBytes: limits.digestLog,
     digestAgeMs: limits.digestAge,
     backupLogBytes: limits.backupLog,
+    groupBytesMax: limits.groupSize,
     logKeepEntries: limits.logKeep,
     cacheBytesMax,
     cacheBytesMin: limits.cache === AUTO ? HOST_LIMITS.cacheBytesMin : cacheBytesMax,

@@ -1,5 +1,5 @@
 /**
- * Load-based splitting: splits a group that has been overloaded for a while, at a key that divides its load in half. The group's
+ * Splits a group that has been overloaded or too large for a while, at a key that divides its load or its data in half. The group's
  * leader suggests the key. It suggests none if a single train run or a single key of the key-value API gets most of the commands,
  * because a split would not help.
  */
@@ -14,9 +14,12 @@ import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js
  * The load that is compared with `splitCommandsPerSecond`. Linearizable reads through the key-value API count as commands, because
  * they all go to the leader too, and the services make several for each order.
  */
-export const splitLoad = (group: ViewGroup): number => group.commandsPerSecond + group.keyReadsPerSecond;
+const splitLoad = (group: ViewGroup): number => group.commandsPerSecond + group.keyReadsPerSecond;
 
-/** @param hotForMs how long the group's load has been above the threshold */
+export const needsSplit = (group: ViewGroup, { splitCommandsPerSecond }: PlacementSettings): boolean =>
+  group.oversizedBytes > 0 || splitLoad(group) > splitCommandsPerSecond;
+
+/** @param hotForMs how long the group has needed a split */
 export function checkSplit(
   cluster: SchedulerView,
   group: ViewGroup,
@@ -25,8 +28,12 @@ export function checkSplit(
 ): PlacementVerdict {
   const { splitCommandsPerSecond: most, splitAfterMs } = settings;
   const load = Math.round(splitLoad(group));
-  const rate = `${load} commands${group.keyReadsPerSecond > 0 ? ' and linearizable reads' : ''} per second`;
-  if (group.group === PLACEMENT_GROUP || load <= most) return fine(`${rate}, and it is split above ${most}`);
+  const rate =
+    group.oversizedBytes > 0
+      ? `${(group.oversizedBytes / 2 ** 20).toFixed(1)} MiB on disk (over limits.groupSize)`
+      : `${load} commands${group.keyReadsPerSecond > 0 ? ' and linearizable reads' : ''} per second`;
+  if (group.group === PLACEMENT_GROUP || !needsSplit(group, settings))
+    return fine(`${rate}, and it is split above ${most}`);
   if (hotForMs < splitAfterMs)
     return waits(`${rate}: it is split once that has lasted ${Math.round(splitAfterMs / 1_000)} s`);
   if (group.splitKey.length === 0)

@@ -11,7 +11,7 @@ import { stayingNodes } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { PlacementView } from '../placement-view.js';
 import { lostNodes } from '../recoveries.js';
-import { splitLoad } from './hot-split.js';
+import { needsSplit } from './hot-split.js';
 import type { LatestReports } from './reports.js';
 import { WorkLists } from './round.js';
 import { SchedulerView, type ViewOperator } from './scheduler-view.js';
@@ -170,10 +170,9 @@ export class LiveView {
   }
 
   #noteHeat(groups: ReadonlySet<GroupId>, nowMs: number): void {
-    const { splitCommandsPerSecond } = this.facts.settings;
     for (const id of groups) {
       const group = this.cluster.group(id);
-      if (group === undefined || splitLoad(group) <= splitCommandsPerSecond) this.workLists.hot.delete(id);
+      if (group === undefined || !needsSplit(group, this.facts.settings)) this.workLists.hot.delete(id);
       else if (!this.workLists.hot.has(id)) this.workLists.hot.set(id, nowMs);
     }
   }

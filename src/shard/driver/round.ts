@@ -11,7 +11,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import { balanceLeaders } from './balance-leaders.js';
 import { balanceReplicas } from './balance-replicas.js';
 import { decidingVerdict, isOptional } from './check-group.js';
-import { checkSplit, splitLoad } from './hot-split.js';
+import { checkSplit, needsSplit } from './hot-split.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import type { Proposal } from './verdict.js';
 
@@ -225,7 +225,7 @@ function splitHot(
 ): void {
   for (const [id, sinceMs] of workLists.hot) {
     const group = cluster.group(id);
-    if (group === undefined || splitLoad(group) <= settings.splitCommandsPerSecond) {
+    if (group === undefined || !needsSplit(group, settings)) {
       workLists.hot.delete(id);
       continue;
     }

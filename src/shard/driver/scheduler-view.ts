@@ -92,6 +92,8 @@ export interface ViewGroup {
   readonly keyReadsPerSecond: number;
   /** The split key that the leader suggests. It is empty if there is none. */
   readonly splitKey: Uint8Array;
+  /** The group's size on disk if its leader asks for a split because of it, and otherwise 0. */
+  readonly oversizedBytes: number;
   readonly operator: ViewOperator | undefined;
 }
 
@@ -225,7 +227,10 @@ export class SchedulerView {
   }
 
   /** Updates a group's load statistics, on which no total depends. */
-  noteLoad(id: GroupId, load: Pick<ViewGroup, 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey'>): void {
+  noteLoad(
+    id: GroupId,
+    load: Pick<ViewGroup, 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey' | 'oversizedBytes'>,
+  ): void {
     const held = this.#groups.get(id);
     if (held !== undefined) this.#groups.set(id, { ...held, ...load });
   }

@@ -6,7 +6,7 @@
 import type { StatedCondition } from '../../rules/cluster/node-condition.js';
 import type { ViewGroup, ViewMember, ViewNode, ViewOperator, ViewPin } from './scheduler-view.js';
 
-type LoadField = 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey';
+type LoadField = 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey' | 'oversizedBytes';
 type Same<T> = (a: T, b: T) => boolean;
 
 /** Two absent values are the same. Each row reads its own field, because access by a variable key is several times slower. */

@@ -105,6 +105,7 @@ export function viewGroup(
     commandsPerSecond: figures?.commandsPerSecond ?? 0,
     keyReadsPerSecond: figures?.keyReadsPerSecond ?? 0,
     splitKey: figures?.splitKey ?? NO_KEY,
+    oversizedBytes: figures?.oversizedBytes ?? 0,
     operator,
   };
 }

@@ -53,6 +53,7 @@ export function simGroup(group: GroupId, nodes: readonly string[], rest: Partial
     placementLearners: [],
     commandsPerSecond: 0,
     keyReadsPerSecond: 0,
+    oversizedBytes: 0,
     splitKey: new Uint8Array(0),
     operator: undefined,
     ...rest,

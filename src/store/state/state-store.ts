@@ -163,6 +163,14 @@ export class StateStore {
     }
   }
 
+  /** Estimates the bytes on disk that a group would have with this range. It omits the rows that are only in LevelDB's write buffer. */
+  async sizeOf(group: GroupId, range: KeyRange): Promise<number> {
+    let bytes = 0;
+    for (const span of ownedSpans(group, range))
+      bytes += await this.parts.engine.sizeOf(tableRange(TABLE_ROWS, span));
+    return bytes;
+  }
+
   /** Yields every key-value pair of a table that lies in the key ranges `spans`, in key order. */
   async *rowsOf(table: number, spans: readonly Span[]): AsyncGenerator<Pair, void> {
     const { engine, limits } = this.parts;

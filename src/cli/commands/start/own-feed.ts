@@ -10,7 +10,6 @@ import { publishedIds } from '../../../railway/timetable/match/match-feed.js';
 import {
   exceededLimits,
   refuseIfExceeded,
-  sharingAdvice,
   suggestTrainLines,
 } from '../../../railway/timetable/publish/line-limits.js';
 import { readSource, type SourceOptions } from '../../../railway/timetable/publish/source.js';
@@ -101,8 +100,7 @@ export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
       );
       const { aside, next = '' } = unpublishedAdvice(tally);
       const report = `${path}: ${renderOutline(current)}${renderTally(tally)}${aside}${next}`;
-      const advice = sharingAdvice(tally.created, { linesPerGroup: linesPerGroupOf(values) });
-      return [...report.trimEnd().split('\n'), ...notes, ...(advice === undefined ? [] : [advice])];
+      return [...report.trimEnd().split('\n'), ...notes];
     },
   };
 }

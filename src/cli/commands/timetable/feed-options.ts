@@ -4,7 +4,7 @@ import { type Command, Option } from '@commander-js/extra-typings';
 import type { SourceOptions } from '../../../railway/timetable/publish/source.js';
 import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
 import { MODES } from '../../../railway/timetable/transport-mode.js';
-import { LINES_PER_GROUP_MAX } from '../../../rules/cluster/placement-limits.js';
+import { LINES_PER_GROUP_MAX, UNSHARED_LINES_MAX } from '../../../rules/cluster/placement-limits.js';
 import { type OptionsOf, optionGroup, parseCount } from '../../options.js';
 
 type Declared = OptionsOf<typeof shiftOption> & OptionsOf<typeof feedOptions>;
@@ -32,7 +32,7 @@ export const feedOptions = optionGroup((command: Command) =>
     )
     .option(
       '--lines-per-group <n>',
-      `how many new lines share a Raft group, up to ${LINES_PER_GROUP_MAX}: 10 makes sales over hundreds of lines faster (default: 1)`,
+      `how many new lines share a Raft group, up to ${LINES_PER_GROUP_MAX} (default: 1 for up to ${UNSHARED_LINES_MAX} lines, and otherwise about four groups for each node)`,
     )
     .option(
       '--number-by <column>',

@@ -134,7 +134,7 @@ describe('timetable import', () => {
     }
   });
 
-  it('suggests shared groups for over 100 lines, and registers whole groups in each call', async () => {
+  it('leaves the sharing of groups to the SDK, unless --lines-per-group chooses it', async () => {
     const options = ['--from', '2026-12-06', '--layout', 'examples/layouts/one-class.yaml'];
     const calls: [number, number | undefined][] = [];
     const run = (lines: number, ...more: string[]) =>
@@ -148,14 +148,13 @@ describe('timetable import', () => {
         },
       });
     expect((await run(300, '--lines-per-group', '65')).code).toBe(EXIT.usage);
-    expect((await run(300, '--lines-per-group', '10')).stderr).not.toContain('--lines-per-group');
+    for (const more of [[], ['--lines-per-group', '10'], ['--lines-per-group', '1']]) await run(300, ...more);
     expect(calls).toEqual([
-      [250, 10],
-      [50, 10],
+      [300, undefined],
+      [300, 10],
+      [256, 1],
+      [44, 1],
     ]);
-    expect((await run(100)).stderr).not.toContain('--lines-per-group');
-    for (const more of [[], ['--dry-run']])
-      expect((await run(101, ...more)).stderr).toContain('--lines-per-group 10');
   });
 
   it('is a usage error when the feed is not usable', async () => {

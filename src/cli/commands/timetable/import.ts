@@ -14,7 +14,6 @@ import {
   type ExceededLimit,
   exceededInCluster,
   exceededLimits,
-  sharingAdvice,
 } from '../../../railway/timetable/publish/line-limits.js';
 import type { PublishValues } from '../../../railway/timetable/publish/publish-plan.js';
 import { saleSchedule } from '../../../railway/timetable/publish/sale-rules.js';
@@ -69,7 +68,7 @@ Published runs that differ from the feed or are missing from it are listed, and 
 If portions of a train have the same coaches, only one sells their common section, and the import lists the lost rides and exits with 1.
 GTFS has no seat data, so seats come from a layout file. The default is the one that railkv start --feed saved for this
 cluster, or else examples/layouts/china-high-speed.yaml, which also documents the format.
-Each new line gets a Raft group, unless --lines-per-group lets several share one. Groups cannot be merged later.
+Each of up to 64 lines gets its own Raft group. More lines share groups, which makes their sales faster. Existing groups stay as they are.
 If the feed has a route for each train, group the trains with --line-by train:N.
 The import does not store fares. To charge the feed's own fares, pass the feed to railkv services --fares.`;
 
@@ -156,17 +155,11 @@ async function importFeed(path: string, values: ImportFlags, invocation: Invocat
   const client = await invocation.client();
   const progress = json ? noProgress : startProgress(terminal, 'runs', plan.runCount);
   const tally = await publishWithProgress(plan, how, { client, terminal, progress });
-  suggestSharing(tally.created, how, invocation);
   const past = isPast(plan, invocation);
   if (consent === undefined || tally.left > 0) return result(feed, tally, past);
   // The counts are printed first, because the new runs stay published if the user declines the changes.
   if (!json) terminal.out(renderCounts(tally));
   return amendResult(feed, tally, past, await amendRuns(tally, consent, invocation));
-}
-
-function suggestSharing(added: number, how: PublishValues, invocation: Invocation): void {
-  const advice = sharingAdvice(added, how);
-  if (advice !== undefined) invocation.note(`note: ${advice}\n`);
 }
 
 const namesCluster = ({ cluster, config }: ImportFlags): boolean => (cluster ?? config) !== undefined;
@@ -290,7 +283,6 @@ async function dryRun(
   const removed = inCluster?.removed ?? [];
   const shared = inCluster?.shared ?? sharedSeatsOf(plan);
   const limits = inCluster?.limits ?? exceededLimits(plan, how);
-  if (inCluster === undefined) suggestSharing(plan.lines.length, how, invocation);
   // Without the cluster's lines, it is unknown how many of the plan's lines are new.
   const isCertain = (limit: string): boolean => limit !== 'NEW_LINES' || inCluster !== undefined;
   const past = isPast(plan, invocation);
@@ -337,8 +329,6 @@ async function checkAgainstCluster(
     const matched = await matchFeed(client.tickets, plan, how);
     const { timetable, stationChanges } = matched;
     const { shared } = await separatePortions(matched, new Published(client.tickets));
-    const known = new Set((await client.tickets.lines()).map(({ line }) => line));
-    suggestSharing(timetable.lines.filter(({ line }) => !known.has(line)).length, how, invocation);
     const { removed } = stationChanges(invocation.terminal.now());
     return { limits: await exceededInCluster(client, timetable, how), removed, shared };
   } catch (error) {

@@ -10,7 +10,7 @@ import { publishedId } from '../stations.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { TRAIN_LINES_MAX, TrainLines } from '../train-lines.js';
 
-/** An import creates more groups than this only if --line-by is given. */
+/** An import creates more lines than this only if --line-by or --lines-per-group is given. */
 export const UNCONFIRMED_LINES_MAX = 1_000;
 /** The Raft groups that hold no railway line: group 0 (cluster metadata) and the first group of key-value data. */
 const SYSTEM_GROUPS = 2;
@@ -70,7 +70,7 @@ export function exceededLimits(
 ): ExceededLimit[] {
   const knownIds = new Set(known.map(({ line }) => line));
   const added = plan.lines.filter(({ line }) => !knownIds.has(line)).length;
-  // This is an estimate, because a new line may join an existing group, and an existing range may separate two new lines.
+  // This is an estimate, because lines may share groups by default, and an existing range may take or separate new lines.
   const groups = Math.ceil(added / linesPerGroup);
   const crowded = plan.lines
     .map(({ line, stations }) => ({ line, stations: stations.length + (earlier.get(line) ?? 0) }))
@@ -98,8 +98,8 @@ export function exceededLimits(
   else if (lineBy === undefined && groups > UNCONFIRMED_LINES_MAX)
     exceeded.push({
       limit: 'NEW_LINES',
-      message: `the feed has ${added} routes that would each become a line, in ${groups} Raft groups, and groups cannot be merged later. An import creates more than ${UNCONFIRMED_LINES_MAX} groups only if --line-by is given`,
-      next: `${regroup()}; or pass --line-by route to create all ${groups} groups`,
+      message: `the feed has ${added} routes that would each become a line, and lines cannot be merged later. An import creates so many only if --line-by is given`,
+      next: `${regroup()}; or pass --line-by route to create all ${added} lines`,
     });
   return exceeded;
 }
@@ -138,12 +138,3 @@ function addAll(sets: Map<string, Set<string>>, key: string, values: Iterable<st
   const set = sets.getOrInsertComputed(key, () => new Set<string>());
   for (const value of values) set.add(value);
 }
-
-/** An import that creates a group for each of more lines than this suggests shared groups. */
-const UNSHARED_LINES_MAX = 100;
-
-/** @param added The number of new lines. @returns undefined if there are few, or if the user has chosen how many share a group */
-export const sharingAdvice = (added: number, { linesPerGroup }: LimitOptions): string | undefined =>
-  added > UNSHARED_LINES_MAX && linesPerGroup === undefined
-    ? `each of the ${added} new lines gets its own Raft group. Sales over so many lines are faster with --lines-per-group 10, which applies only to the import that first registers them`
-    : undefined;

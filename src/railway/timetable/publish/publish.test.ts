@@ -13,7 +13,7 @@ import {
 } from '../../../client/index.js';
 import { applyChanges, type RunChange } from '../amend/run-changes.js';
 import type { MatchedFeed } from '../match/match-feed.js';
-import { LINES_PER_BATCH, publicationId, publishTimetable } from './publish.js';
+import { GROUPS_PER_CALL, publicationId, publishTimetable } from './publish.js';
 import { nameOf } from './published-runs.js';
 import { refusedRuns } from './tally.js';
 
@@ -182,6 +182,7 @@ describe('an import', () => {
   });
 
   it('registers all lines, in batches, before it publishes a run', async () => {
+    const LINES_PER_BATCH = 64 * GROUPS_PER_CALL;
     const lines = Array.from({ length: LINES_PER_BATCH + 1 }, (_, at) => `line-${at}`);
     const calls: string[] = [];
     const { tally } = await publish(lines, [samplePlan('line-0', 'G1')], {

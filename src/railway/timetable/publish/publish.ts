@@ -17,6 +17,7 @@ import {
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
 import { compareLines } from '../../../rules/cluster/line-ranges.js';
+import { LINES_PER_GROUP_MAX } from '../../../rules/cluster/placement-limits.js';
 import { addDays } from '../../../rules/dates.js';
 import type { StationTransfer } from '../../../rules/stations/station-transfers.js';
 import { matchesTrain } from '../../../rules/trains/train-names.js';
@@ -33,8 +34,8 @@ import { coverRuns, departuresOf } from './room-cover.js';
 import { servedUntilOf } from './served-until.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
-/** The maximum number of lines that the placement driver accepts in one request. */
-export const LINES_PER_BATCH = 256;
+/** The most groups that one call may create, which bounds its duration. */
+export const GROUPS_PER_CALL = 256;
 const LISTS_IN_FLIGHT = 32;
 const RETRY_AFTER_MS = 500;
 /** The maximum number of request ids that the import tries for one run. After that, it counts the run as rejected. */
@@ -52,7 +53,7 @@ export interface PublishOptions {
   readonly saleOf?: ((plan: RunPlan) => SaleTimes) | undefined;
   /** Compares only. The runs that would be published are counted as published. */
   readonly isDryRun?: boolean | undefined;
-  /** How many new lines share a Raft group. The default is 1. */
+  /** How many new lines share a Raft group. The default is that of `tickets.registerLines`. */
   readonly linesPerGroup?: number | undefined;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
@@ -134,7 +135,7 @@ class Publication {
     feed: MatchedFeed,
     lists: ReadonlyMap<string, readonly StationTransfer[]>,
   ): Promise<void> {
-    const { client, linesPerGroup = 1 } = this.#options;
+    const { client, linesPerGroup } = this.#options;
     const untilOf = servedUntilOf(feed.runs());
     const lines = feed.timetable.lines.map(({ line, name, stations }) => ({
       line,
@@ -145,8 +146,9 @@ class Publication {
         return { ...station, ...(transfers && { transfers }), ...(servedUntil && { servedUntil }) };
       }),
     }));
-    if (linesPerGroup > 1) lines.sort((a, b) => compareLines(a.line, b.line));
-    const size = LINES_PER_BATCH - (LINES_PER_BATCH % linesPerGroup);
+    // The SDK chooses the default from the number of lines in a call, so all but the largest railways need only one.
+    const size = GROUPS_PER_CALL * (linesPerGroup ?? LINES_PER_GROUP_MAX);
+    if (lines.length > size && linesPerGroup !== 1) lines.sort((a, b) => compareLines(a.line, b.line));
     for (let at = 0; at < lines.length; at += size) {
       const batch = lines.slice(at, at + size);
       this.#options.onProgress(0, `registering lines ${at + 1} to ${at + batch.length}`);

@@ -23,6 +23,7 @@ import type { NodeCondition } from '../peers/node-condition.js';
 import type { OldCopies } from '../peers/old-copies.js';
 import type { PeerLiveness } from '../peers/peer-liveness.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
+import type { GroupSizes } from '../placement/group-sizes.js';
 import type { NodeReports } from '../placement/node-reports.js';
 import type { PlacementAgent } from '../placement/placement-agent.js';
 import type { PlacementDriving } from '../placement/placement-driving.js';
@@ -74,6 +75,7 @@ export interface NodeComponents {
   readonly agent: PlacementAgent;
   readonly orders: StepOrders;
   readonly reports: NodeReports;
+  readonly sizes: GroupSizes;
   readonly driving: PlacementDriving;
   readonly damaged: ReadonlyMap<GroupId, string>;
   readonly view: PlacementView;

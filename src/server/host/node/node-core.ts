@@ -31,6 +31,7 @@ import { OldCopies } from '../peers/old-copies.js';
 import { PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
 import { votingNodes } from '../peers/voting-nodes.js';
+import { GroupSizes } from '../placement/group-sizes.js';
 import type { ReadHold } from '../placement/level-raiser.js';
 import { NodeReports } from '../placement/node-reports.js';
 import { PlacementAgent } from '../placement/placement-agent.js';
@@ -129,6 +130,7 @@ export class NodeCore implements NodeComponents {
   readonly receivedReports: ReceivedReports;
   readonly orders: StepOrders;
   readonly reports: NodeReports;
+  readonly sizes: GroupSizes;
   readonly driving: PlacementDriving;
 
   /** It runs only once it is started, because warm-up can be switched off. */
@@ -185,6 +187,7 @@ export class NodeCore implements NodeComponents {
     this.orders = new StepOrders(this);
     this.receivedReports = new ReceivedReports(this);
     this.reports = new NodeReports(this, transport, this.changes, this.orders, this.receivedReports);
+    this.sizes = new GroupSizes(this, registry, this.reports);
     this.agent = new PlacementAgent(this, store, transport);
     this.driving = new PlacementDriving(this, readHold, store, versions, this.receivedReports, this.orders);
 

@@ -126,6 +126,7 @@ export class NodeTicker {
     this.core.floor.sweep();
     this.core.groupUpgrades.sweep();
     this.core.keySweeps.findGroups();
+    this.core.sizes.sweep();
     this.core.logReaders.sweep(nowMs);
     if (disk.mayCompact) checkpoints.sweep();
     this.#sweeps += 1;

@@ -23,12 +23,14 @@ import { laggingVoters } from '../membership/leader-view.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import { lastSplitOf, unadoptedRequestOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
+import type { GroupSizes } from './group-sizes.js';
 import { nodeReport, type ReportedNode } from './node-health.js';
 import type { ReceivedReports, ReportFrame } from './received-reports.js';
 import type { StepAnswer } from './step-orders.js';
 
 export interface ReportingNode extends ReportedNode {
   readonly registry: { tickets(group: GroupId): Proposals | undefined };
+  readonly sizes: Pick<GroupSizes, 'oversizeOf'>;
 }
 
 const SAMPLE_MS = 1_000;
@@ -185,7 +187,8 @@ export class NodeReports {
     const commands = rateOf(known?.commands, proposals?.commandsTaken ?? 0, elapsedMs);
     const keyReads = rateOf(known?.keyReads, proposals?.load.keyReads ?? 0, elapsedMs);
     const answer = this.orders.answer(group);
-    const splitKey = proposals?.load.splitKey();
+    const oversize = this.node.sizes.oversizeOf(replica);
+    const splitKey = oversize?.splitKey ?? proposals?.load.splitKey();
     const figures: pb.GroupFigures.$Properties = {
       group,
       leaderReplicaId: id,
@@ -200,6 +203,7 @@ export class NodeReports {
       commandsPerSecond: commands.shown,
       ...(keyReads.shown === 0 ? {} : { keyReadsPerSecond: keyReads.shown }),
       ...(splitKey !== undefined && this.changes.canSplitAt(group, splitKey) ? { splitKey } : {}),
+      ...(oversize && { oversizedBytes: oversize.bytes }),
       ...(answer === undefined ? {} : { step: { ...answer } }),
     };
     return { figures, key: keyOf(figures), commands, keyReads };
