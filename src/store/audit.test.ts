@@ -9,6 +9,7 @@ import { LevelDisk } from './level/level-disk.js';
 import { PROMPT_HOOKS } from './memory/faults.js';
 import type { MemoryDisk } from './memory/memory-disk.js';
 import { NodeStore } from './node-store.js';
+import { installSnapshot } from './testing/install-snapshot.js';
 import { collect, sender, stream } from './testing/rows.js';
 import {
   append,
@@ -141,7 +142,7 @@ describe('a dump', () => {
 describe('a snapshot that is staged', () => {
   const chunks = async () => collect(await sender(60));
   const install = (store: NodeStore, parts: Awaited<ReturnType<typeof chunks>>) =>
-    store.installSnapshot(2, 1, stream(parts));
+    installSnapshot(store, 2, 1, stream(parts));
   /** Until the disk is asked to clear rows once the wish is there. */
   const stopped = async (): Promise<MemoryDisk> => {
     const disk = await newDisk();
@@ -243,7 +244,8 @@ describe('on a real disk', () => {
       env: testEnv(),
       limits: TEST_LIMITS,
     });
-    const result = await other.installSnapshot(
+    const result = await installSnapshot(
+      other,
       2,
       1,
       (async function* () {

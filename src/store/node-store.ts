@@ -24,7 +24,8 @@ import { type NodeParts, type OpenOptions, openParts } from './node-opening.js';
 import type { RecoveredReplica } from './node-recovery.js';
 import { Reclaimer, type SpaceGuard } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
-import { encodeIntent, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
+import { loadRows } from './snapshot/load-rows.js';
+import { encodeIntent, finishInstall, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
 import type { Staged } from './snapshot/staging.js';
 import { type SpaceThresholds, spaceThresholds } from './space-budget.js';
 import { ZERO_DIGEST } from './state/digest.js';
@@ -248,17 +249,16 @@ export class NodeStore {
     return this.parts.staging.drop(group);
   }
 
-  /** Stages, installs and drops a snapshot. @throws StoreError like `stageSnapshot` */
-  async installSnapshot(
+  /**
+   * Creates a replica from a snapshot without staging it. Use it only for a directory that is discarded unless it is finished.
+   * @throws StoreError DAMAGED, NEWER_FORMAT
+   */
+  async restoreGroup(
     group: GroupId,
     replica: ReplicaId,
     chunks: AsyncIterable<pb.SnapshotChunk.$Properties>,
-  ): Promise<InstallResult> {
-    const received = await this.stageSnapshot(group, replica, chunks);
-    if (received.kind !== 'staged') return received;
-    const result = await this.installStaged(received.staged);
-    await this.dropStaged(group);
-    return result;
+  ): Promise<void> {
+    await finishInstall(this.parts, { ...(await loadRows(this.state, group, chunks)), replica });
   }
 
   #installRefusal({ group, replica, range, applied }: GroupMeta, replaces: boolean): Refusal | undefined {

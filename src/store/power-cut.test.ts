@@ -5,6 +5,7 @@ import { RECORD_KINDS } from './log/log-layout.js';
 import { PROMPT_HOOKS } from './memory/faults.js';
 import type { MemoryDisk } from './memory/memory-disk.js';
 import type { NodeStore } from './node-store.js';
+import { installSnapshot } from './testing/install-snapshot.js';
 import { PowerCut } from './testing/power-cut.js';
 import { collect, fill, planOf, scrubbed, sender, stream } from './testing/rows.js';
 import { append, entries, entry, hard, metaOf, newDisk, newGroup, openNode, run } from './testing/world.js';
@@ -178,7 +179,7 @@ describe('a power cut at any write', () => {
   };
 
   const install = async (store: NodeStore, chunks: Awaited<ReturnType<typeof collect>>) => {
-    const result = await store.installSnapshot(2, 1, stream(chunks));
+    const result = await installSnapshot(store, 2, 1, stream(chunks));
     expect(result.kind).toBe('installed');
   };
 

@@ -339,8 +339,7 @@ async function install(
     replicaCounter: seed.replicaCounter,
     recoveryEpoch: seed.recoveryEpoch,
   };
-  const result = await store.installSnapshot(group, replica, withHeader(chunks, header));
-  if (result.kind !== 'installed') fail(`group ${group} could not be installed: ${result.kind}`);
+  await store.restoreGroup(group, replica, withHeader(chunks, header));
 }
 
 async function* withHeader(

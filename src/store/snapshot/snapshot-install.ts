@@ -87,11 +87,17 @@ export interface InstallParts {
  * ranges. It is idempotent, so it can be repeated after a crash at any point. The staged rows are not deleted.
  * @throws StoreError DAMAGED if the staged rows are corrupt
  */
-export async function installRows({ log, state, staging }: InstallParts, staged: Staged): Promise<void> {
-  const { meta } = staged;
-  const { group, replica, applied, chain } = meta;
+export async function installRows(parts: InstallParts, staged: Staged): Promise<void> {
+  const { state, staging } = parts;
+  const { group } = staged.meta;
   await state.clear(group, state.claimed(group));
   for await (const rows of staging.batches(staged)) await state.writeRows(group, rows);
+  await finishInstall(parts, staged.meta);
+}
+
+/** Makes a group live whose rows are in place, and starts its log at the snapshot's position. */
+export async function finishInstall({ log, state }: InstallParts, meta: GroupMeta): Promise<void> {
+  const { group, replica, applied, chain } = meta;
   await state.writeMeta(meta);
   log.setInstalled(group, { index: applied.index, chain, complete: () => state.adopt(meta) });
   await startLog(log, state, group, replica, applied);

@@ -3,6 +3,7 @@ import type { pb } from '../../proto/index.js';
 import { lineKey, trainKey } from '../../proto/keys.js';
 import { PROMPT_HOOKS } from '../memory/faults.js';
 import { NodeStore } from '../node-store.js';
+import { installSnapshot } from '../testing/install-snapshot.js';
 import { collect, EVENTS, fill, planOf, scrubbed, sender, stream } from '../testing/rows.js';
 import {
   append,
@@ -28,7 +29,7 @@ describe('a snapshot', () => {
     const disk = await newDisk();
     let store = await openNode(disk);
     await append(store, 2, [], hard(3, 1, 0));
-    const result = await store.installSnapshot(2, 1, stream(chunks));
+    const result = await installSnapshot(store, 2, 1, stream(chunks));
     expect(result.kind).toBe('installed');
     if (result.kind !== 'installed') return;
     for (let turn = 0; turn < 2; turn += 1) {
@@ -82,14 +83,14 @@ describe('a snapshot', () => {
     for (const group of [2, 3]) await append(store, group, entries(2, 9, 1), hard(1, 1, 9));
     await fill(old, 'jinghu', ['G1', 'G8'], 9);
     await fill(other, 'jinghuangang', ['G1'], 9);
-    const result = await store.installSnapshot(2, 1, from.exportSnapshot());
+    const result = await installSnapshot(store, 2, 1, from.exportSnapshot());
     if (result.kind !== 'installed') throw new Error(result.kind);
     const state = store.state.openGroup(2);
     expect(state).not.toBe(old);
     expect((await state.load(run('jinghu', 'G8'))).size).toBe(0);
     await scrubbed(state);
     await scrubbed(other);
-    expect(await store.installSnapshot(2, 1, from.exportSnapshot())).toEqual({ kind: 'exists' });
+    expect(await installSnapshot(store, 2, 1, from.exportSnapshot())).toEqual({ kind: 'exists' });
   });
 
   test('waits while another replica here owns part of its range, and never comes below a tombstone', async () => {
@@ -99,13 +100,13 @@ describe('a snapshot', () => {
       store,
       metaOf(9, 'jinghu', { range: { start: lineKey('jinghu'), end: trainKey('jinghu', 'G1') } }),
     );
-    expect(await store.installSnapshot(2, 1, from.exportSnapshot())).toEqual({
+    expect(await installSnapshot(store, 2, 1, from.exportSnapshot())).toEqual({
       kind: 'overlap',
       groups: [9],
     });
     await store.removeGroup(9, 2);
     await store.removeGroup(2, 7);
-    expect(await store.installSnapshot(2, 1, from.exportSnapshot())).toEqual({
+    expect(await installSnapshot(store, 2, 1, from.exportSnapshot())).toEqual({
       kind: 'tombstoned',
       leastReplica: 7,
     });
@@ -115,7 +116,7 @@ describe('a snapshot', () => {
     const [first, ...rest] = await collect(await sender(50));
     const newer = { ...first, header: { ...first!.header, format: 99 } };
     const store = await openNode(await newDisk());
-    await expect(store.installSnapshot(2, 1, stream([newer, ...rest]))).rejects.toMatchObject({
+    await expect(installSnapshot(store, 2, 1, stream([newer, ...rest]))).rejects.toMatchObject({
       code: 'NEWER_FORMAT',
     });
   });
@@ -123,7 +124,7 @@ describe('a snapshot', () => {
   test('of another group is refused, and nothing of it is left', async () => {
     const chunks = await collect(await sender(50));
     const store = await openNode(await newDisk());
-    await expect(store.installSnapshot(5, 1, stream(chunks))).rejects.toMatchObject({
+    await expect(installSnapshot(store, 5, 1, stream(chunks))).rejects.toMatchObject({
       code: 'DAMAGED',
       message: expect.stringContaining('it belongs to group 2') as string,
     });
@@ -140,7 +141,7 @@ describe('a snapshot', () => {
         { ...chunks.at(-1), footer: { ...footer, [name]: (footer?.[name] ?? 0) ^ 1 } },
       ];
       const store = await openNode(await newDisk());
-      await expect(store.installSnapshot(2, 1, stream(bad))).rejects.toMatchObject({ code: 'DAMAGED' });
+      await expect(installSnapshot(store, 2, 1, stream(bad))).rejects.toMatchObject({ code: 'DAMAGED' });
       expect(store.state.has(2)).toBe(false);
     },
   );
@@ -165,9 +166,9 @@ describe('a snapshot', () => {
       const disk = await newDisk();
       const store = await openNode(disk);
       await append(store, 2, [], hard(3, 1, 0));
-      await expect(store.installSnapshot(2, 1, stream(bad))).rejects.toMatchObject({ code: 'DAMAGED' });
+      await expect(installSnapshot(store, 2, 1, stream(bad))).rejects.toMatchObject({ code: 'DAMAGED' });
       expect(store.state.has(2)).toBe(false);
-      const result = await store.installSnapshot(2, 1, stream(chunks));
+      const result = await installSnapshot(store, 2, 1, stream(chunks));
       if (result.kind !== 'installed') throw new Error(result.kind);
       await scrubbed(store.state.openGroup(2));
     }

@@ -3,6 +3,7 @@ import { trainKey } from '../../proto/keys.js';
 import { PROMPT_HOOKS } from '../memory/faults.js';
 import type { MemoryDisk } from '../memory/memory-disk.js';
 import type { NodeStore } from '../node-store.js';
+import { installSnapshot } from '../testing/install-snapshot.js';
 import { fill, lineIndex, planOf, scrubbed, trainRow } from '../testing/rows.js';
 import {
   append,
@@ -191,12 +192,12 @@ describe('a split', () => {
     const clear = heldClear(disk);
     const splitting = store.splitGroup(parent, halves);
     await clear.begun;
-    const early = await store.installSnapshot(4, 1, grandchild.exportSnapshot());
+    const early = await installSnapshot(store, 4, 1, grandchild.exportSnapshot());
     clear.release();
     expect(await splitting).toBeUndefined();
     expect(early).toEqual({ kind: 'overlap', groups: [3] });
 
-    expect((await store.installSnapshot(4, 1, grandchild.exportSnapshot())).kind).toBe('installed');
+    expect((await installSnapshot(store, 4, 1, grandchild.exportSnapshot())).kind).toBe('installed');
     expect(await planOf(store.state.openGroup(4), 'jinghu', 'G9')).toBe('G9p@9');
     await scrubbed(store.state.openGroup(4));
   });

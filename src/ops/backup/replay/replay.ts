@@ -18,7 +18,7 @@ import { decodeHead, HEAD_ROW } from '../../../shard/placement-rows.js';
 import type { Disk, Engine } from '../../../store/engine.js';
 import { STORE_LIMITS } from '../../../store/limits.js';
 import { firstChain } from '../../../store/log/log-layout.js';
-import { checkedChunks } from '../../../store/snapshot/snapshot-file.js';
+import { loadRows } from '../../../store/snapshot/load-rows.js';
 import { ZERO_DIGEST } from '../../../store/state/digest.js';
 import { RowCache } from '../../../store/state/row-cache.js';
 import { StateStore } from '../../../store/state/state-store.js';
@@ -66,7 +66,6 @@ export const REPLAY_LIMITS: ReplayLimits = {
 };
 /** The approximate memory of a decoded entry or `GroupLog`, in addition to its data. */
 const OVERHEAD_BYTES = 200;
-const NO_BYTES = new Uint8Array(0);
 
 /**
  * @returns the manifest of the groups that were written
@@ -98,24 +97,6 @@ export async function inScratch<T>(
   } finally {
     await engine.close();
   }
-}
-
-/** Loads a group's snapshot into the scratch database. */
-export async function loadGroup(
-  store: StateStore,
-  group: number,
-  chunks: AsyncIterable<Chunk>,
-): Promise<void> {
-  const checked = checkedChunks(group, chunks);
-  let next = await checked.next();
-  for (; next.done !== true; next = await checked.next()) {
-    const rows = (next.value.rows ?? []).map(({ key, value }) => ({
-      key: key ?? NO_BYTES,
-      value: value ?? NO_BYTES,
-    }));
-    if (rows.length > 0) await store.writeRows(group, rows);
-  }
-  store.adopt(next.value.meta);
 }
 
 class Replay implements ReplayHost {
@@ -201,7 +182,7 @@ class Replay implements ReplayHost {
       throw corruptSnapshot(`the base has group ${group} at entry ${index}, which is later than the point`);
     const chunks = this.input.base.chunks(group);
     if (index === this.#until(group)) return this.#write(group, chunks);
-    await loadGroup(this.store, group, chunks);
+    this.store.adopt(await loadRows(this.store, group, chunks));
   }
 
   async #write(group: number, chunks: AsyncIterable<Chunk>): Promise<void> {

@@ -23,6 +23,7 @@ import type { Engine } from '../../../store/engine.js';
 import { STORE_LIMITS } from '../../../store/limits.js';
 import { firstChain } from '../../../store/log/log-layout.js';
 import type { NodeStore } from '../../../store/node-store.js';
+import { loadRows } from '../../../store/snapshot/load-rows.js';
 import { ZERO_DIGEST } from '../../../store/state/digest.js';
 import type { GroupMeta } from '../../../store/state/group-meta.js';
 import { RowCache } from '../../../store/state/row-cache.js';
@@ -30,7 +31,7 @@ import { StateStore } from '../../../store/state/state-store.js';
 import { StoreError } from '../../../store/store-error.js';
 import { eachWithProgress } from '../../backup/backup-job.js';
 import type { Manifest, SavedGroup } from '../../backup/manifest.js';
-import { inScratch, loadGroup, REPLAY_LIMITS, type ReplayParts } from '../../backup/replay/replay.js';
+import { inScratch, REPLAY_LIMITS, type ReplayParts } from '../../backup/replay/replay.js';
 import { ReplayedGroup, type ReplayHost } from '../../backup/replay/replayed-group.js';
 import { GroupStarts, uncovered } from './key-ranges.js';
 import { newestReplicas, unappliedEntries } from './newest-replicas.js';
@@ -197,7 +198,7 @@ class Rebuild implements ReplayHost {
     const replica = source.state.openGroup(group);
     this.store.claim(group, [replica.meta.range]);
     try {
-      await loadGroup(this.store, group, replica.exportSnapshot());
+      this.store.adopt(await loadRows(this.store, group, replica.exportSnapshot()));
       await this.store.writeMeta(this.store.openGroup(group).meta); // the log may have no entry to checkpoint
       for await (const log of unappliedEntries(source, group))
         await this.#open(group).apply(log, Number.POSITIVE_INFINITY);
