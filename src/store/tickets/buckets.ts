@@ -137,9 +137,11 @@ export const ROW_INDEX_HEAD: RowKey = 'h';
 export const indexPageRow = (number: number): RowKey => `p${fourBytes(number)}`;
 
 export const plainRow = (key: string): RowKey => `k${component(key)}`;
-/** The inverse of `plainRow`. Unlike `rowComponents` it keeps a leading byte order mark, which is part of the key. */
-export const plainKeyOfRow = (row: RowKey): string =>
-  Buffer.from(row.slice(1, -2).replaceAll('\0\xff', '\0'), 'latin1').toString('utf8');
+/** Decodes a key of the key tree. Unlike `rowComponents` it keeps a leading byte order mark, which is part of the key. */
+export function plainKeyOf(treeKey: string): string {
+  const text = treeKey.slice(0, -2);
+  return isPlain(text) ? text : Buffer.from(text.replaceAll('\0\xff', '\0'), 'latin1').toString('utf8');
+}
 /** The key of the row, in a hash bucket, that records the answer to a request on this plain key. */
 export const plainRequestRow = (key: string, caller: string, requestId: string): RowKey =>
   `r${component(key)}${component(caller)}${component(requestId)}`;

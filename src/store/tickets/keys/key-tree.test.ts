@@ -28,8 +28,8 @@ class Tree {
 
   entries(): [string, string][] {
     const entries: [string, string][] = [];
-    for (let entry = this.tree.first(''); entry !== undefined; entry = this.tree.first(`${entry.key}\0`))
-      entries.push([entry.key, entry.value]);
+    for (let leaf = this.tree.firstLeaf(''); leaf; leaf = this.tree.firstLeaf(`${leaf.keys.at(-1)}\0`))
+      for (const [at, key] of leaf.keys.entries()) entries.push([key, leaf.values[at]!]);
     return entries;
   }
 

@@ -96,31 +96,36 @@ export class KeyTree {
   }
 
   /**
-   * The first entry whose key is not lower than `from`.
+   * The leaf of the first entry whose key is not lower than `from`.
    * @param after If it is 0, subtrees with only tombstones are skipped. Otherwise only entries with a higher revision count.
    * @param to no node is read whose keys are all at or above this one. Empty means that there is no such bound.
    */
-  first(from: string, after = 0, to = '', node = this.#root): TreeEntry | undefined {
+  firstLeaf(from: string, after = 0, to = '', node = this.#root): KeyNode | undefined {
     const isLeaf = node.level === 0;
     if (isLeaf) this.#use(node);
     for (let at = isLeaf ? node.positionOf(from) : node.childFor(from); at < node.keys.length; at += 1) {
       if (after > 0 ? node.revisions[at]! <= after : node.onlyTombstones[at]) continue;
       if (to !== '' && node.keys[at]! >= to) return undefined;
-      const found = isLeaf ? node.entry(at) : this.first(from, after, to, this.#child(node, at));
+      const found = isLeaf ? node : this.firstLeaf(from, after, to, this.#child(node, at));
       if (found !== undefined) return found;
     }
     return undefined;
   }
 
   /**
-   * The plain keys from `from` up to `to` (exclusive, or empty for no bound), in order.
+   * The plain keys from `from` up to `to` (exclusive, or empty for no bound), in order. The tree must not change meanwhile.
    * @param after If it is 0, the result has the existing keys. Otherwise it has the keys and tombstones with a higher revision.
    */
   *plainKeys(from: string, to: string, after = 0): Generator<TreeEntry> {
-    for (let entry = this.first(from, after, to); entry !== undefined;) {
-      if (after > 0 || entry.sweepMs === 0) yield entry;
-      // The key's request records follow it, and there may be millions. This seeks past all of them.
-      entry = this.first(`${entry.key.slice(0, componentEnd(entry.key, 0) - 1)}\x01`, after, to);
+    for (let next = from; ;) {
+      const leaf = this.firstLeaf(next, after, to);
+      if (leaf === undefined) return;
+      const last = leaf.keys.at(-1)!;
+      const end = to === '' || last < to ? leaf.keys.length : leaf.positionOf(to);
+      for (let at = leaf.positionOf(next); at < end; at += 1)
+        if (after > 0 ? leaf.revisions[at]! > after : leaf.sweepMs[at] === 0) yield leaf.entry(at);
+      // The last key's request records follow it, and there may be millions. This seeks past all of them.
+      next = `${last.slice(0, componentEnd(last, 0) - 1)}\x01`;
     }
   }
 

@@ -115,13 +115,13 @@ export class PlainKeys {
   read(key: string): StoredKey | undefined {
     const row = plainRow(key);
     const entry = this.tree?.get(treeKeyOf(row));
-    if (entry !== undefined) return isTombstone(entry) ? undefined : this.describe(entry);
+    if (entry !== undefined) return isTombstone(entry) ? undefined : this.#describe(entry);
     const bucket = this.bucketOf(key);
     const value = bucket === undefined ? undefined : this.#loaded(bucket).value(row);
     return value && { value, revision: 0, expiresMs: 0 };
   }
 
-  describe({ value, revision, expiresMs }: TreeEntry): StoredKey {
+  #describe({ value, revision, expiresMs }: TreeEntry): StoredKey {
     return { value: bytesOf(value), revision: this.parts.revisions.of(revision), expiresMs };
   }
 

@@ -9,7 +9,7 @@ import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS, SPACE_PLAIN } from '../../../proto/keys.js';
 import { compareLines } from '../../../rules/cluster/line-ranges.js';
 import type { BucketId } from '../../state/bucket.js';
-import { plainKeyOfRow, plainRouteKey } from '../buckets.js';
+import { plainKeyOf, plainRouteKey } from '../buckets.js';
 import { isTombstone, type TreeEntry } from '../keys/key-node.js';
 import { bytesOf } from '../keys/key-store.js';
 import { holderOf } from '../keys/lock-queue.js';
@@ -133,7 +133,7 @@ function keysPage(state: TicketState, read: FeedRead): Page {
     if (keys.length === read.limit || bytes >= PAGE_VALUE_BYTES)
       return { items: { keys }, next: PLAIN + entry.key };
     keys.push({
-      key: plainKeyOfRow(`k${entry.key}`),
+      key: plainKeyOf(entry.key),
       revision: entry.revision || FIRST_REVISION,
       deleted: isTombstone(entry),
       value: bytesOf(entry.value),

@@ -3,8 +3,8 @@ import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS } from '../../../proto/keys.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
-import { plainKeyOfRow, plainRouteKey, plainRow } from '../buckets.js';
-import { treeKeyOf } from '../keys/key-store.js';
+import { plainKeyOf, plainRouteKey, plainRow } from '../buckets.js';
+import { bytesOf, treeKeyOf } from '../keys/key-store.js';
 import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../limits.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import { limitOf } from './reads.js';
@@ -48,7 +48,7 @@ export function kvScan(
       'the plain keys are being migrated after an upgrade: try again shortly',
       { retryAfterMs: 500 },
     );
-  const { keys } = machine.state;
+  const { keys, revisions } = machine.state;
   const limit = limitOf(request.limit, SCAN_LIMIT_DEFAULT);
   const asked = { from: plainRow(request.from ?? ''), to: request.to ? plainRow(request.to) : ROWS_END };
   const pairs: NonNullable<pb.KvScanResponse.$Properties['pairs']> = [];
@@ -56,8 +56,10 @@ export function kvScan(
   for (const { from, to } of withServiceKeys ? [asked] : aroundServiceKeys(asked))
     for (const entry of keys.tree?.plainKeys(treeKeyOf(from), treeKeyOf(to)) ?? []) {
       if (pairs.length === limit || bytes >= SCAN_VALUE_BYTES) return { pairs, more: true };
-      pairs.push({ key: plainKeyOfRow(`k${entry.key}`), ...keys.describe(entry) });
-      bytes += entry.value.length;
+      const value = request.keysOnly ? null : bytesOf(entry.value);
+      const { expiresMs } = entry;
+      pairs.push({ key: plainKeyOf(entry.key), value, revision: revisions.of(entry.revision), expiresMs });
+      bytes += value?.length ?? 0;
     }
   return { pairs, more: false };
 }
