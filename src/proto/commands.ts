@@ -136,6 +136,7 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   },
   kvDecrement: WRITES_KEY,
   kvDelete: WRITES_KEY,
+  kvDeletePage: { ...WRITES_KEY, key: ({ keys }) => keys?.[0], keys: ({ keys }) => keys ?? [] },
   cancel: { ...BY_BUYER, does: 'cancel holds' },
   refund: { ...BY_BUYER, does: 'refund tickets' },
   extendHold: {

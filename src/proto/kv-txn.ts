@@ -3,13 +3,15 @@
  * every replica checks them again when it applies a transaction.
  */
 import type { pb } from './index.js';
-import { COMPONENT_BYTES_MAX, PLAIN_VALUE_BYTES_MAX } from './keys.js';
+import { COMPONENT_BYTES_MAX, isServiceKey, PLAIN_VALUE_BYTES_MAX, SERVICE_KEYS } from './keys.js';
 import { REQUEST_ID } from './order-limits.js';
 
 /** The most conditions and operations of one transaction, counting both branches. */
 export const TXN_ITEMS_MAX = 64;
 /** The most bytes of keys and values in a transaction, and the most bytes of values in its results. */
 export const TXN_BYTES_MAX = 256 * 1024;
+/** The most keys that one KvDeletePage names. */
+export const DELETE_PAGE_KEYS_MAX = 1_000;
 export const TTL_MS_MIN = 5_000;
 export const TTL_MS_MAX = 400 * 24 * 3_600_000;
 /** The most waiters in the queue of one lock, and the most bytes of their values. Every change of a queue rewrites all of it. */
@@ -78,6 +80,22 @@ export function swapExpiryProblem({
   if (!ttlMs) return undefined;
   if (keepTtl || remove) return { field: 'ttl_ms', message: 'cannot be combined with keep_ttl or remove' };
   return ttlProblem('ttl_ms', ttlMs);
+}
+
+/** A key of the services is deleted only by its own command, because the backup recognises an erasure by that command. */
+export function deletePageProblem({ keys }: pb.KvDeletePage.$Properties): Problem | undefined {
+  if (!keys?.length || keys.length > DELETE_PAGE_KEYS_MAX)
+    return {
+      field: 'keys',
+      message: `must have from 1 to ${DELETE_PAGE_KEYS_MAX} keys, but has ${keys?.length ?? 0}`,
+    };
+  for (const [at, key] of keys.entries()) {
+    const message = isServiceKey(key)
+      ? `must not begin with ${SERVICE_KEYS.from}: delete such a key with KvDelete`
+      : keyProblem(key)?.message;
+    if (message !== undefined) return { field: `keys[${at}]`, message };
+  }
+  return undefined;
 }
 
 function integerProblem(field: string, value: Maybe<number>): Problem | undefined {

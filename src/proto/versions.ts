@@ -53,7 +53,7 @@ const PROTOCOL = 6;
  *   A suspension and its end give every live order a new revision, and a sold order that an amendment ends stays until it is archived.
  *   A hold can be extended, and an order stores its seller's own reference and amount. Replays and refusals show the order as it is now.
  *   A request id that the caller chose is recorded for a day, and a generated one expires at the time that it contains.
- *   The entries that expire holds write no event rows any more.
+ *   The entries that expire holds write no event rows any more. One command can delete a page of plain keys.
  *
  * Every release writes format 1 for timers and digest points, and 2 or 10 for splits, so these numbers also name a kind of entry.
  */

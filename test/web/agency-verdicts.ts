@@ -42,7 +42,7 @@ export const COMMAND_VERDICTS = table({
   unpaid: words('purchase confirm'),
   served: words('cancel refund getOutcome'),
   denied:
-    words(`kvPut kvCompareAndSet kvTxn kvDecrement kvDelete told paid openPayment unpaid moneyBack transfer review linked
+    words(`kvPut kvCompareAndSet kvTxn kvDecrement kvDelete kvDeletePage told paid openPayment unpaid moneyBack transfer review linked
     extendHold publish setSale amend setRunning setBlock suspend checked undoCheck seal retire`),
 });
 

@@ -239,6 +239,7 @@ describe('the role keys', () => {
       { kvDelete: { key } },
       { kvCompareAndSet: { key } },
       { kvDecrement: { key } },
+      { kvDeletePage: { keys: ['app/b', key] } },
       { getOutcome: { key } },
       { kvTxn: { conditions: [{ key }], success: [{ key: 'app/b' }] } },
       { kvTxn: { conditions: [{ key: 'app/b' }], success: [{ key }] } },

@@ -42,7 +42,8 @@ const ABSENT: ModelKey = { value: undefined, revision: 0, expiresMs: 0 };
 
 /** The key under which the command's request id is recorded. */
 export function keyOf(command: pb.Command.$Properties): string | undefined {
-  const { kvPut, kvDelete, kvCompareAndSet, kvDecrement, kvTxn } = command;
+  const { kvPut, kvDelete, kvCompareAndSet, kvDecrement, kvTxn, kvDeletePage } = command;
+  if (kvDeletePage) return kvDeletePage.keys?.[0] ?? '';
   const first = kvTxn?.conditions?.[0] ?? kvTxn?.success?.[0] ?? kvTxn?.failure?.[0];
   const body = kvPut ?? kvDelete ?? kvCompareAndSet ?? kvDecrement ?? first;
   return body ? (body.key ?? '') : undefined;
@@ -146,6 +147,7 @@ export class KvBooks implements CanonListener {
     const notAfterMs = command?.notAfterMs ?? 0;
     this.#requests.set(id, { body, answer: signature(answer), notAfterMs });
     if (command?.kvTxn) this.#transact(entry, command.kvTxn, answer);
+    else if (command?.kvDeletePage) this.#deletePage(entry, command.kvDeletePage.keys ?? [], answer);
     else this.#effect(entry, key, command ?? {}, answer);
   }
 
@@ -153,6 +155,18 @@ export class KvBooks implements CanonListener {
   #followUnrecorded(entry: CanonEntry, key: string, { command, answer }: CanonCommand): void {
     const isRetry = !answer.kv?.revision && this.#latest(key).value === text(command?.kvCompareAndSet?.value);
     if (!isRetry) this.#effect(entry, key, command ?? {}, answer);
+  }
+
+  #deletePage(entry: CanonEntry, keys: readonly string[], { refusal, kv }: pb.Answer.$Properties): void {
+    const reached = new Set(keys.slice(0, keys.length - (kv?.keysLeft ?? 0)));
+    const found = [...reached].filter((key) => this.#latest(key).value !== undefined);
+    const got = refusal?.reason ?? kv?.deleted ?? 0;
+    if (got !== found.length)
+      this.fail('KvSequential', `deleting ${keys.join()} should give ${found.length}, not ${got}`);
+    for (const key of found) {
+      const waiters = liveWaiters(this.#latest(key), entry.nowMs);
+      this.#write(entry, key, { ...ABSENT, revision: kv?.revision ?? 0, waiters });
+    }
   }
 
   #transact(entry: CanonEntry, txn: pb.KvTxn.$Properties, { refusal, kv }: pb.Answer.$Properties): void {

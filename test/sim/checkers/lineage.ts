@@ -42,18 +42,25 @@ export class Lineage implements CanonListener {
       const run = runOf(command);
       const key = keyOf(command) ?? (command.getOutcome?.key || undefined);
       const scope = key !== undefined ? `key ${key}` : run && runName(run);
-      if (scope === undefined) continue;
-      this.#root(scope, group);
-      const [owner] = this.holdings(scope);
-      if (owner?.group !== group)
-        this.fail(
-          'OneOwnerOfAKey',
-          `${scope}: group ${group} carried out a command at ${index}; the key is group ${owner?.group}'s`,
-        );
+      if (scope !== undefined) this.#checkOwner(scope, group, index);
+      // A retry after a split gets the first answer, which covers keys that the group owned then.
+      const page = answer.kv && answer.repeated !== true ? (command.kvDeletePage?.keys ?? []) : [];
+      for (const each of page.slice(0, page.length - (answer.kv?.keysLeft ?? 0)))
+        this.#checkOwner(`key ${each}`, group, index);
     }
     if (split === undefined) return;
     this.#cuts.set(group, [...(this.#cuts.get(group) ?? []), { ...split, index }]);
     this.#parents.set(split.child, group);
+  }
+
+  #checkOwner(scope: string, group: GroupId, index: number): void {
+    this.#root(scope, group);
+    const [owner] = this.holdings(scope);
+    if (owner?.group !== group)
+      this.fail(
+        'OneOwnerOfAKey',
+        `${scope}: group ${group} carried out a command at ${index}; the key is group ${owner?.group}'s`,
+      );
   }
 
   #root(scope: string, group: GroupId): void {

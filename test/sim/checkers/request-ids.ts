@@ -95,5 +95,7 @@ export function signature(answer: pb.Answer.$Properties): string {
     Buffer.from(kv?.value ?? []).toString('latin1'), // on the wire, absent is empty
     kv?.revision ?? 0,
     kv?.txn && describeTxn(kv.txn),
+    kv?.deleted ?? 0,
+    kv?.keysLeft ?? 0,
   ]);
 }

@@ -15,7 +15,12 @@ describe('a leader', () => {
   it('takes no command that a replica of the previous release would apply differently', () => {
     const replica = { group: 2 } as HostedReplica;
     const external = { reference: 'r' };
-    for (const command of [{ purchase: { external } }, { confirm: { external } }, { extendHold: {} }]) {
+    for (const command of [
+      { purchase: { external } },
+      { confirm: { external } },
+      { extendHold: {} },
+      { kvDeletePage: {} },
+    ]) {
       expect(writing(22).levelBlocker(replica, command)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
       expect(writing(22, false).levelBlocker(replica, command)).toMatchObject({ reason: 'NO_LEADER' });
       expect(writing(23, false).levelBlocker(replica, command)).toBeUndefined();

@@ -120,10 +120,9 @@ export class CommandChecks {
 
   /** Rejects a command that a node of the previous release would apply differently, while the level still admits such a node. */
   levelBlocker(replica: HostedReplica, command: pb.Command.$Properties): RailkvError | undefined {
-    const isNew = command.extendHold || (command.purchase ?? command.confirm)?.external;
-    if (!isNew || this.commandFormat(replica) >= BOOKS_ENTRY_FORMAT) return undefined;
+    const feature = newFeatureOf(command);
+    if (feature === undefined || this.commandFormat(replica) >= BOOKS_ENTRY_FORMAT) return undefined;
     if (!this.node.floor.isReached) return this.#placementUnknown('accept this command');
-    const feature = command.extendHold ? 'extending a hold' : 'an external reference and amount';
     return new RailkvError('VERSION_TOO_OLD', needsNewLevel(feature));
   }
 
@@ -263,6 +262,13 @@ export class CommandChecks {
       routes: placed === undefined ? [] : [routeToWire(placed, 0)],
     });
   }
+}
+
+/** Names the feature of the command that the previous release lacks, if there is one. */
+function newFeatureOf(command: pb.Command.$Properties): string | undefined {
+  if (command.extendHold) return 'extending a hold';
+  if (command.kvDeletePage) return 'deleting a page of keys';
+  return (command.purchase ?? command.confirm)?.external ? 'an external reference and amount' : undefined;
 }
 
 function voterAfterRemoval({ id, members, raft }: HostedReplica): string | undefined {

@@ -2,7 +2,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import type { Bodies, CommandKind } from '../../../proto/commands.js';
-import { swapExpiryProblem, txnProblem } from '../../../proto/kv-txn.js';
+import { deletePageProblem, swapExpiryProblem, txnProblem } from '../../../proto/kv-txn.js';
 import type { KeyStore } from '../keys/key-store.js';
 import type { Result } from '../refusals.js';
 import { applyRetire, applySeal } from '../runs/retirement.js';
@@ -36,7 +36,7 @@ import {
   refundProblem,
 } from './order-rules.js';
 import { getOutcome } from './outcomes.js';
-import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
+import { kvCompareAndSet, kvDecrement, kvDelete, kvDeletePage, kvPut } from './plain-commands.js';
 import { planProblem } from './plan-rules.js';
 import { purchase } from './purchase.js';
 import { setRunning } from './set-running.js';
@@ -148,6 +148,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     apply: onKeys(kvPut),
   },
   kvDelete: { problem: ({ key }) => keyProblem(key), apply: onKeys(kvDelete) },
+  kvDeletePage: { problem: deletePageProblem, apply: onKeys(kvDeletePage) },
   kvCompareAndSet: {
     problem: (body) =>
       body.expectAbsent && (body.expected?.length ?? 0) > 0

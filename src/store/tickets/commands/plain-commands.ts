@@ -1,9 +1,10 @@
 /** Commands on plain keys. Values are arbitrary bytes, except that a decrement needs a decimal integer. */
+import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { serviceKey } from '../../../rules/cluster/service-records.js';
-import { plainRow } from '../buckets.js';
-import type { KeyStore } from '../keys/key-store.js';
-import { type Result, refuse } from '../refusals.js';
+import { plainRouteKey, plainRow } from '../buckets.js';
+import { type KeyStore, TreeStore } from '../keys/key-store.js';
+import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { ApplyingCommand } from './applying.js';
 
 const INTEGER = /^-?\d{1,16}$/;
@@ -42,6 +43,25 @@ export function kvDelete(at: ApplyingCommand, keys: KeyStore, command: pb.KvDele
   const found = keys.value(plainRow(key)) !== undefined;
   if (found) set(at, keys, key, undefined);
   return { kv: { found, ...written(keys) } };
+}
+
+/** Refuses a command on several keys during the migration, because only the hash bucket of its first key is loaded. */
+export function refuseWhileMigrating({ state }: ApplyingCommand): Result | undefined {
+  if (state.revisions.isCounting) return undefined;
+  const message = 'the plain keys are being migrated to a new storage format: try again shortly';
+  return { ...refuseWith('SERVER_BUSY', message), unrecorded: true };
+}
+
+/** Stops at the first key that the group does not own, because the group may have split since the sender listed the keys. */
+export function kvDeletePage(at: ApplyingCommand, keys: KeyStore, page: pb.KvDeletePage.$Properties): Result {
+  const refused = refuseWhileMigrating(at);
+  if (refused !== undefined) return refused;
+  if (!(keys instanceof TreeStore)) fail('a group counts revisions but has no key tree');
+  const listed = page.keys ?? [];
+  const foreign = listed.findIndex((key) => !at.state.owns(plainRouteKey(key)));
+  const owned = foreign < 0 ? listed : listed.slice(0, foreign);
+  const deleted = keys.deleteAll([...new Set(owned)].map(plainRow));
+  return { kv: { deleted, keysLeft: listed.length - owned.length, ...written(keys) } };
 }
 
 const BUYER_LISTS = serviceKey('orders/');

@@ -19,7 +19,7 @@ import {
 } from '../keys/lock-queue.js';
 import { type Result, refuseWith } from '../refusals.js';
 import type { ApplyingCommand } from './applying.js';
-import { integerOf } from './plain-commands.js';
+import { integerOf, refuseWhileMigrating } from './plain-commands.js';
 
 const EMPTY = new Uint8Array();
 
@@ -41,7 +41,7 @@ interface Step {
 }
 
 export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn.$Properties): Result {
-  const refused = refuseGroup(at, txn);
+  const refused = refuseWhileMigrating(at) ?? refuseDividedTag(at, txn);
   if (refused !== undefined) return refused;
   if (!(keys instanceof TreeStore)) fail('a group counts revisions but has no key tree');
   const drafts = new Map<string, Draft>();
@@ -71,12 +71,7 @@ export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn.$Proper
   return { kv: { revision: keys.revision, txn: { succeeded, results: steps.map(({ result }) => result) } } };
 }
 
-/** The refusals that depend on the group and not on the stored keys. */
-function refuseGroup({ state }: ApplyingCommand, txn: pb.KvTxn.$Properties): Result | undefined {
-  if (!state.revisions.isCounting) {
-    const message = 'the plain keys are being migrated to a new storage format: try again shortly';
-    return { ...refuseWith('SERVER_BUSY', message), unrecorded: true };
-  }
+function refuseDividedTag({ state }: ApplyingCommand, txn: pb.KvTxn.$Properties): Result | undefined {
   const key = txnKeys(txn).find((each) => !state.owns(plainRouteKey(each)));
   if (key === undefined) return undefined;
   return refuseWith(

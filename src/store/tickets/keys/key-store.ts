@@ -154,6 +154,14 @@ export class TreeStore implements KeyStore {
       );
   }
 
+  /** Deletes those of the rows that exist. @returns their number */
+  deleteAll(rows: readonly RowKey[]): number {
+    const entries = rows.map((row) => this.entry(row)).filter((entry) => entry !== undefined);
+    for (const { key, lock } of entries)
+      deleteKey(this.tree, key, this.takeRevision(), this.nowMs, decodeQueue(lock, this.nowMs));
+    return entries.length;
+  }
+
   /** Changes only the expiry and the queue of an existing key. */
   renew({ key, value, revision }: TreeEntry, expiresMs: number, queue: LockQueue): void {
     this.tree.set(key, value, 0, revision, expiresMs, encodeQueue(queue), this.#ttlOf(key, expiresMs));

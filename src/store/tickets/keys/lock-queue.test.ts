@@ -45,6 +45,7 @@ describe('the queue of a lock', () => {
     ['a transaction', { kvTxn: { success: [remove(KEY)] } }],
     ['a leave', { kvTxn: { success: [leave('a')] } }],
     ['a delete', { kvDelete: { key: KEY } }],
+    ['a page that names it twice', { kvDeletePage: { keys: [KEY, KEY] } }],
     ['a conditional delete', { kvCompareAndSet: { key: KEY, expected: Buffer.from('a'), remove: true } }],
   ])('passes the key on in %s, with a new revision and the expiry of the ticket', (_, command) => {
     const group = queueOf('a', 'b');

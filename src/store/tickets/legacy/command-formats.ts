@@ -42,6 +42,7 @@ const FIRST_FORMAT_OF: Partial<Record<CommandKind, number>> = {
   review: FACTS,
   undoCheck: FACTS,
   extendHold: BOOKS,
+  kvDeletePage: BOOKS,
 };
 
 /**
