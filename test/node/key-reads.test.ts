@@ -136,6 +136,26 @@ describe('a compare-and-set', () => {
   });
 });
 
+describe('watches of one key', () => {
+  it('wait with one request, and get values of their own, also after the first has left', async () => {
+    const client = await connect(cluster, 'watcher');
+    const stops = [1, 2, 3].map(() => new AbortController());
+    const watches = stops.map(({ signal }) => client.kv.watch({ key: 'k', signal })[Symbol.asyncIterator]());
+    const next = () => Promise.allSettled(watches.map((each) => each.next()));
+    await driver.drive(next());
+    const batches = next();
+    await driver.sleep(100);
+    expect(cluster.nodes.reduce((sum, { running }) => sum + running.stats().waitingReads, 0)).toBe(1);
+    stops[0]!.abort();
+    await kv.put('k', 'v');
+    const [left, second, third] = (await driver.drive(batches)).map((each) =>
+      each.status === 'fulfilled' ? each.value.value.changes[0] : each.reason.name,
+    );
+    second.value.fill(0);
+    expect([left, third.text]).toEqual(['AbortError', 'v']);
+  });
+});
+
 describe('deleting a prefix', () => {
   it('covers several groups and batches, and leaves the other keys', async () => {
     const doomed = Array.from({ length: 1_100 }, (_, n) => `p/${n}`);

@@ -502,7 +502,9 @@ describe('a watch', () => {
     const bounds = 'onmlkjihgfedcb';
     for (const key of bounds) await splitKeys(key);
     await cluster.run(2_000);
-    const watches = Array.from({ length: WATCH_READS_MAX / (bounds.length + 1) }, () => watch(node, {}));
+    const watches = Array.from({ length: WATCH_READS_MAX / (bounds.length + 1) }, (_, n) =>
+      watch(node, {}, { ...OPERATOR, id: `caller${n}` }),
+    );
     const seen = watches.map(async ({ responses }) => {
       for (;;) {
         const { done, value } = await responses.next();
@@ -544,6 +546,30 @@ describe('a watch', () => {
     await watched.until(0);
     isolate(node);
     await expect(watched.until(1)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
+  });
+
+  it("shares its request and its response with the caller's other watches of the key, and outlives them", async () => {
+    await start();
+    const node = await other();
+    const [first, second, third] = [1, 2, 3].map(() => watch(node, { key: 'a' }));
+    const stranger = watch(node, { key: 'a' }, { ...OPERATOR, id: 'stranger' });
+    const watches = [first!, second!, third!, stranger];
+    for (const each of watches) await each.until(0);
+    const responses = Promise.all(watches.map((each) => each.responses.next()));
+    await cluster.run(100);
+    expect(waiting()).toBe(2);
+    first!.stop.abort();
+    await call(node, KEYS.put, { key: 'a', text: '1' });
+    const [left, ...served] = await cluster.finish(responses);
+    expect(left?.done).toBe(true);
+    expect(served.map(({ value }) => value.changes)).toMatchObject(Array(3).fill([{ key: 'a' }]));
+    expect(served[0]?.value).toBe(served[1]?.value);
+    const ends = Promise.all(watches.map((each) => each.responses.next()));
+    await cluster.run(100);
+    for (const { stop } of watches) stop.abort();
+    await cluster.finish(ends);
+    await cluster.run(200);
+    expect(waiting()).toBe(0);
   });
 
   it('is refused beyond the limit, until another is cancelled', async () => {

@@ -31,12 +31,11 @@ export interface FeedScope {
 const encode = (bytes: Uint8Array | string): string => Buffer.from(bytes).toString('base64url');
 const decode = (text = ''): Uint8Array => new Uint8Array(Buffer.from(text, 'base64url'));
 
-export function formatCursor({ kind, cluster }: FeedScope, parts: readonly CursorPart[]): string {
-  const encoded = parts.map(
-    ({ start, end, cursor, more }) => [start, end, cursor].map(encode).join('~') + (more ? '~more' : ''),
-  );
-  return [FORMAT, kind, encode(cluster), ...encoded].join('.');
-}
+export const formatPart = ({ start, end, cursor, more }: CursorPart): string =>
+  `${encode(start)}~${encode(end)}~${encode(cursor)}${more ? '~more' : ''}`;
+
+export const formatCursor = ({ kind, cluster }: FeedScope, parts: readonly CursorPart[]): string =>
+  [FORMAT, kind, encode(cluster), ...parts.map(formatPart)].join('.');
 
 /**
  * Parses a cursor, and checks that it covers exactly the ranges of the scope. A cursor therefore cannot widen a feed.

@@ -9,9 +9,10 @@ import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Reads } from '../delivery/reads.js';
 import type { Placement } from '../routing/placement.js';
-import type { FeedKind } from './cursor.js';
+import { type FeedKind, formatPart } from './cursor.js';
 import type { ChangeBatch, FeedOptions, LineFeedOptions } from './feed-types.js';
-import { type PageRequest, Subscription } from './subscription.js';
+import { SharedWork } from './shared-work.js';
+import { type PageCall, type PageRequest, Subscription } from './subscription.js';
 
 /** A replica whose data is older is probably cut off from its group, and would report no changes for as long as that lasts. */
 const REPLICA_AGE_MS_MAX = 5_000;
@@ -28,6 +29,8 @@ const isEmpty = (page: pb.ChangesResponse): boolean =>
 
 export class Feeds {
   readonly #options: OptionChecker;
+  /** Watches of the same keys wait with one request. They get the same cursor from it, so they share the next request too. */
+  readonly #waits = new SharedWork<pb.ChangesResponse>('until settled');
 
   constructor(
     private readonly context: ClientContext,
@@ -65,7 +68,7 @@ export class Feeds {
     const { context } = this;
     const source = {
       scope: { kind, cluster: context.metadata.cluster ?? '', ranges },
-      page: (request: PageRequest, call: CallOptions) => this.#page(kind, request, call),
+      page: (request: PageRequest, call: PageCall) => this.#page(kind, request, call),
       lineRanges: (call: CallOptions) => this.#lineRanges(call),
       changesOf,
     };
@@ -73,12 +76,13 @@ export class Feeds {
   }
 
   /** @returns undefined if the request waited in vain and the cursor stays as it is. */
-  async #page(
-    kind: FeedKind,
-    request: PageRequest,
-    call: CallOptions,
-  ): Promise<pb.ChangesResponse | undefined> {
-    if (kind !== 'orders' || request.waitMs === 0) return await this.#read(kind, request, call);
+  async #page(kind: FeedKind, request: PageRequest, call: PageCall): Promise<pb.ChangesResponse | undefined> {
+    // A read that does not wait is never shared, because it must include the writes that were acknowledged before it.
+    if (kind === 'runs' || request.waitMs === 0) return await this.#read(kind, request, call);
+    if (kind === 'keys')
+      return await this.#waits.join(`${call.timeoutMs} ${formatPart(request.part)}`, call.signal, (signal) =>
+        this.#read(kind, request, { ...call, signal }),
+      );
     // Every read of orders is audited and is a call of its own. The wait therefore uses the feed of runs, which has neither cost.
     if (isEmpty(await this.#read('runs', request, call))) return undefined;
     return await this.#read(kind, { ...request, waitMs: 0 }, call);

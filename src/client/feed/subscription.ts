@@ -36,9 +36,12 @@ export interface PageRequest {
   readonly waitMs: number;
 }
 
+/** The signal aborts when the subscription ends. */
+export type PageCall = CallOptions & { readonly signal: AbortSignal };
+
 export interface FeedSource<Change> {
   readonly scope: FeedScope;
-  page(request: PageRequest, call: CallOptions): Promise<pb.ChangesResponse | undefined>;
+  page(request: PageRequest, call: PageCall): Promise<pb.ChangesResponse | undefined>;
   /** Returns the range of every group that holds runs. */
   lineRanges(call: CallOptions): Promise<readonly KeyRange[]>;
   changesOf(page: pb.ChangesResponse): readonly Change[];
@@ -64,7 +67,7 @@ export class Subscription<Change> {
   readonly #stop = new AbortController();
   /** Ends with the subscription or the client, and has no time limit. */
   readonly #lifetime: Deadline;
-  readonly #call: CallOptions;
+  readonly #call: PageCall;
   readonly #follows: boolean;
 
   constructor(

@@ -1,4 +1,5 @@
 /** The interface of `railkv.kv`. This file holds only types and documentation. */
+import type { pb } from '../../proto/index.js';
 import type { CommandOptions, ReadCallOptions, SettleOptions } from '../call-options.js';
 import type { ChangeBatch } from '../feed/feed-types.js';
 import type {
@@ -59,6 +60,12 @@ export interface KvApi {
   scan(options?: KvScanOptions): AsyncIterable<KvPair>;
 
   /**
+   * Like `scan`, but returns each group's pages as they were decoded, without checking the options or copying the values.
+   * @internal
+   */
+  scanPages(options: KvScanOptions & { readonly keysOnly?: boolean }): AsyncIterable<readonly pb.KvPair[]>;
+
+  /**
    * Atomically writes `value` if the key's current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
    */
   compareAndSet(key: string, request: CompareAndSetRequest, options?: CommandOptions): Promise<KvSwapped>;
@@ -97,6 +104,13 @@ export interface KvApi {
    *   a lost quorum. Discard the state that was built from the watch, and start again without a cursor.
    */
   watch(options?: KvWatchOptions): AsyncIterable<ChangeBatch<KvChange>>;
+
+  /**
+   * Like `watch`, but returns the changes as they were decoded, without checking the options. Watches that share a request get the
+   * same objects, so do not modify them.
+   * @internal
+   */
+  watchPages(options: KvWatchOptions): AsyncIterable<ChangeBatch<pb.ChangedKey>>;
 
   /**
    * Acquires a lock, which is a key with a TTL that this client renews until `release`. Waiters are served in order of arrival. A holder that

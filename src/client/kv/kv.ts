@@ -78,7 +78,7 @@ const OPTIONS = {
   watch: { key: 'string', ...RANGE_OPTIONS, ...FEED_OPTIONS },
   lock: { ttlMs: 'number', waitMs: 'number', value: 'bytes' },
   settle: { notAfterMs: 'number' },
-} as const satisfies Record<keyof KvApi, OptionTypes>;
+} as const satisfies Record<Exclude<keyof KvApi, `${string}Pages`>, OptionTypes>;
 const SWAP_FIELDS = { expected: 'bytes', value: 'bytes', ttlMs: 'number', keepTtl: 'boolean' } as const;
 
 export class Kv implements KvApi {
@@ -93,7 +93,7 @@ export class Kv implements KvApi {
     this.#options = new OptionChecker(context.env);
   }
 
-  #check(call: keyof KvApi, options: object): void {
+  #check(call: keyof typeof OPTIONS, options: object): void {
     this.#options.check(`kv.${call}`, options, OPTIONS[call]);
   }
 
@@ -156,6 +156,14 @@ export class Kv implements KvApi {
   async *scan(options: KvScanOptions = {}): AsyncGenerator<KvPair, void, undefined> {
     checkObject(options, 'the argument of kv.scan', "an object, such as { prefix: 'user/' }");
     this.#check('scan', options);
+    for await (const pairs of this.scanPages(options))
+      for (const pair of pairs) yield entryFrom(pair, { key: pair.key });
+  }
+
+  async *scanPages(
+    options: KvScanOptions & { readonly keysOnly?: boolean },
+  ): AsyncGenerator<readonly pb.KvPair[], void, undefined> {
+    const { keysOnly = false } = options;
     const { from: first, to } = boundsOf(options);
     let left = options.limit ?? Number.POSITIVE_INFINITY;
     for (let next: string | undefined = first; next !== undefined && left > 0;) {
@@ -164,9 +172,15 @@ export class Kv implements KvApi {
       const limit = Math.min(left, PAGE_PAIRS);
       const deadline = this.context.readDeadline(options);
       const { response, route } = await readLatest(options.read, (level) =>
-        this.reads.at(plainKey(from), level, deadline, KV.scan, (read) => ({ ...read, from, to, limit })),
+        this.reads.at(plainKey(from), level, deadline, KV.scan, (read) => ({
+          ...read,
+          from,
+          to,
+          limit,
+          keysOnly,
+        })),
       );
-      for (const pair of response.pairs) yield entryFrom(pair, { key: pair.key ?? '' });
+      yield response.pairs;
       left -= response.pairs.length;
       const last = response.pairs.at(-1);
       next = response.more ? last && keyAfter(last.key ?? '') : startOf(route.range.end);
@@ -283,6 +297,10 @@ export class Kv implements KvApi {
     yield* this.feeds.open('keys', [watchedRange(options)], options, ({ keys }) =>
       keys.map((each) => entryFrom(each, { key: each.key ?? '', deleted: each.deleted ?? false })),
     );
+  }
+
+  watchPages(options: KvWatchOptions): AsyncIterable<ChangeBatch<pb.ChangedKey>> {
+    return this.feeds.open('keys', [watchedRange(options)], options, ({ keys }) => keys);
   }
 
   async lock(key: string, options: KvLockOptions = {}): Promise<KvLock> {

@@ -74,6 +74,19 @@ export function serverStream<Request, Decoded extends Request, Response, Decoded
   ];
 }
 
+/** Lets the streams that yield the same response object in succession share its encoding. The object must not change. */
+export function encodingOnce<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
+  method: Method<Request, Decoded, Response, DecodedResponse>,
+): Method<Request, Decoded, Response, DecodedResponse> {
+  let last: { readonly response: Response; readonly bytes: Buffer } | undefined;
+  const responseSerialize = (response: Response): Buffer => {
+    if (last === undefined || last.response !== response)
+      last = { response, bytes: method.responseSerialize(response) };
+    return last.bytes;
+  };
+  return { ...method, responseSerialize };
+}
+
 /** Serves one message of an ExecuteStream. The message has at least one command. */
 export function commandBatch(
   tickets: TicketsService,

@@ -19,6 +19,7 @@ import {
   type Answered,
   cancellationOf,
   commandBatch,
+  encodingOnce,
   follow,
   forward,
   serverStream,
@@ -92,7 +93,9 @@ export const methodsOf = (
     serverStream(ADMIN.scrub, (request) => services.admin.scrub(request)),
     serverStream(ADMIN.compact, () => services.admin.compact()),
     ...TYPED_CALLS.map((rpc) => typedCall(rpc, services.typed, scheduler)),
-    serverStream(KEYS.watch, (request, caller, signal) => services.typed.watch(caller, request, signal)),
+    serverStream(encodingOnce(KEYS.watch), (request, caller, signal) =>
+      services.typed.watch(caller, request, signal),
+    ),
     follow(services.owed),
     forward(services.forwarding),
   ]);

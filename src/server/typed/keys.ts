@@ -45,17 +45,18 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
     const pairs: pb.KvPair.$Properties[] = [];
     let bytes = 0;
     // One more pair is read, because its key is the start of the next page.
-    const scan = client.kv.scan({
+    const pages = client.kv.scanPages({
       ...rangeOf(request),
       ...options,
       limit: limit + 1,
       ...readOptionOf(request.read),
     });
-    for await (const pair of scan) {
-      if (pairs.length === limit || bytes >= SCAN_VALUE_BYTES) return { pairs, nextStart: pair.key };
-      pairs.push(pair);
-      bytes += pair.value.length;
-    }
+    for await (const page of pages)
+      for (const pair of page) {
+        if (pairs.length === limit || bytes >= SCAN_VALUE_BYTES) return { pairs, nextStart: pair.key };
+        pairs.push(pair);
+        bytes += pair.value.length;
+      }
     return { pairs };
   },
 
@@ -100,12 +101,27 @@ export const watchInterrupted = (why: string): RailkvError =>
     `the watch was interrupted: resume it from its last cursor, at any node (${why})`,
   );
 
+/** The client of the watches that one caller has on the same keys. */
+export interface WatchClient {
+  readonly client: RailkvClient;
+  /** The latest response of those watches. A watch with the same batch yields this object again, so that it is encoded once. */
+  last?: WatchResponse | undefined;
+}
+
+type WatchResponse = Pick<pb.WatchKeysResponse, 'changes' | 'cursor' | 'caughtUp'>;
+
+const isSameResponse = (a: WatchResponse, b: WatchResponse): boolean =>
+  a.cursor === b.cursor &&
+  a.caughtUp === b.caughtUp &&
+  a.changes.length === b.changes.length &&
+  a.changes.every((change, at) => change === b.changes[at]);
+
 /**
  * An outage that outlasts the retries of one read ends the watch, because its caller may do better at another node. A busy node only
  * delays it, because opening the watch again would add to the load.
  */
 export async function* watchKeys(
-  client: RailkvClient,
+  shared: WatchClient,
   request: pb.WatchKeysRequest,
   signal: AbortSignal,
 ): AsyncGenerator<pb.WatchKeysResponse.$Properties, void, undefined> {
@@ -114,8 +130,12 @@ export async function* watchKeys(
     if (reason !== 'SERVER_BUSY') throw watchInterrupted(message);
   };
   const selection = { ...rangeOf(request), ...(key && { key }), ...(cursor && { cursor }) };
-  for await (const batch of client.kv.watch({ ...selection, skipExisting, signal, onError }))
-    yield { changes: [...batch.changes], cursor: batch.cursor, caughtUp: batch.caughtUp };
+  for await (const batch of shared.client.kv.watchPages({ ...selection, skipExisting, signal, onError })) {
+    const response = { changes: [...batch.changes], cursor: batch.cursor, caughtUp: batch.caughtUp };
+    if (shared.last === undefined || !isSameResponse(shared.last, response)) shared.last = response;
+    yield shared.last;
+    shared.last = undefined; // Idle watches must not keep a page.
+  }
 }
 
 function rangeOf({ prefix, start, end }: pb.ScanKeysRequest | pb.WatchKeysRequest): KvRange {

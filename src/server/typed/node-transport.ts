@@ -36,7 +36,7 @@ export interface Origin {
   readonly from: string;
   /** Absolute time in milliseconds since the epoch, or Infinity. */
   readonly deadlineMs: number;
-  /** Aborts when the call ends for any reason. */
+  /** Aborts when the call ends for any reason. Watches can share a transport, whose signal then aborts when the last has ended. */
   readonly signal: AbortSignal;
   /** Set if the call is a watch. */
   readonly pacing?: WatchPacing;
@@ -88,7 +88,7 @@ export class NodeTransport implements ClientTransport {
       const sent =
         method.path === FORWARDING.forward.path
           ? this.#forward(bytes, deadlineMs)
-          : this.#sendTo(address, method, bytes, deadlineMs);
+          : this.#sendTo(address, method, bytes, deadlineMs, this.origin.pacing && signal);
       sent.finally(stopListening).then(resolve, reject);
     });
     return method.responseDeserialize(response);
@@ -143,12 +143,16 @@ export class NodeTransport implements ClientTransport {
     return responseSerialize({ response: await this.#send(requestDeserialize(bytes), deadlineMs) });
   }
 
-  /** @throws RailkvError UNREACHABLE if the request was not sent, or if it is a read that got no response. */
+  /**
+   * @param signal Cancels the request instead of the origin's signal.
+   * @throws RailkvError UNREACHABLE if the request was not sent, or if it is a read that got no response.
+   */
   async #sendTo(
     address: string,
     method: { readonly path: string },
     request: Buffer,
     deadlineMs: number,
+    signal?: AbortSignal,
   ): Promise<Buffer> {
     const { config } = this.paths.node.core;
     const nodeId = method.path === PLACEMENT.getCluster.path ? config.nodeId : this.#nodeAt(address);
@@ -162,7 +166,7 @@ export class NodeTransport implements ClientTransport {
       throw this.lastError;
     }
     try {
-      return await this.#send({ nodeId, method: name, request }, deadlineMs);
+      return await this.#send({ nodeId, method: name, request }, deadlineMs, signal);
     } catch (error) {
       const isLost = error instanceof RailkvError && error.reason === 'UNKNOWN';
       if (!isLost || method.path === TICKETS.execute.path) throw error;
@@ -181,9 +185,13 @@ export class NodeTransport implements ClientTransport {
     );
   }
 
-  async #send(asked: pb.ForwardRequest.$Properties, deadlineMs: number): Promise<Buffer> {
+  async #send(
+    asked: pb.ForwardRequest.$Properties,
+    deadlineMs: number,
+    signal = this.origin.signal,
+  ): Promise<Buffer> {
     const { node, here, forwarder } = this.paths;
-    const { caller, from, signal, pacing } = this.origin;
+    const { caller, from, pacing } = this.origin;
     if (signal.aborted) throw abortReason(signal);
     try {
       if (asked.nodeId === node.core.config.nodeId)

@@ -1,10 +1,12 @@
 /**
  * Serves the typed calls (Keys and Sales), whose callers know nothing about groups. Each call gets an SDK client of its own inside
- * the node, which routes and retries. The clients share only their routes, so no call can act under another caller's identity.
+ * the node, which routes and retries. Only the watches that one caller has on the same keys share a client, and so their requests.
+ * The clients share only their routes, so no call can act under another caller's identity.
  */
 import { setMaxListeners } from 'node:events';
 import type { RailkvClient } from '../../client/api.js';
 import { connectOver } from '../../client/connect.js';
+import { SharedWork } from '../../client/feed/shared-work.js';
 import { onAbort } from '../../client/retry/on-abort.js';
 import { RouteCache } from '../../client/routing/route-cache.js';
 import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
@@ -19,7 +21,7 @@ import { type KeyRange, overlaps } from '../../rules/cluster/range-map.js';
 import { monotonicDeadline } from '../api/call-deadline.js';
 import { isPlacement } from '../host/new-group.js';
 import type { TypedService } from '../node-api.js';
-import { checkedWatchRange, KEY_HANDLERS, watchInterrupted, watchKeys } from './keys.js';
+import { checkedWatchRange, KEY_HANDLERS, type WatchClient, watchInterrupted, watchKeys } from './keys.js';
 import { type CallPaths, NodeTransport, OWN_ADDRESS, type WatchPacing } from './node-transport.js';
 import { SALES_HANDLERS } from './sales.js';
 import type { TypedCall } from './typed-call.js';
@@ -42,6 +44,7 @@ const HANDLERS = new Map([...byPath(KEYS, KEY_HANDLERS), ...byPath(SALES_CALLS, 
 
 export class NodeTypedService implements TypedService {
   readonly #routes = new RouteCache();
+  readonly #watchClients = new SharedWork<WatchClient>('while used');
   #watches = 0;
   #watchReads = 0;
 
@@ -85,32 +88,34 @@ export class NodeTypedService implements TypedService {
     left: AbortSignal,
   ): AsyncGenerator<pb.WatchKeysResponse.$Properties, void, undefined> {
     const { env, isolation } = this.paths.node.core;
-    const release = this.#admitWatch(checkedWatchRange(request));
+    const range = checkedWatchRange(request);
+    const release = this.#admitWatch(range);
     const { signal, end } = lifetimeOf(left);
     const check = (): void => {
       if (isolation.isCutOff()) end(watchInterrupted('this node is cut off from its peers'));
       else timer = env.clock.after(CUT_OFF_CHECK_MS, check);
     };
     let timer = env.clock.after(CUT_OFF_CHECK_MS, check);
-    let client: RailkvClient | undefined;
     try {
-      const origin = {
-        caller,
-        from: '',
-        deadlineMs: Number.POSITIVE_INFINITY,
-        signal,
-        pacing: this.#pacing(caller),
-      };
-      client = await this.#connect(new NodeTransport(this.paths, origin), caller);
-      yield* watchKeys(client, request, signal);
+      const key = `${JSON.stringify(caller)} ${range.start} ${range.end}`;
+      const shared = await this.#watchClients.join(key, signal, (ended) => this.#watchClient(caller, ended));
+      yield* watchKeys(shared, request, signal);
     } catch (error) {
       if (!left.aborted) throw forCaller(error);
     } finally {
       release();
       timer.cancel();
       end();
-      await client?.close();
     }
+  }
+
+  /** Connects a client that is closed when the signal aborts. */
+  async #watchClient(caller: Caller, signal: AbortSignal): Promise<WatchClient> {
+    const origin = { caller, from: '', deadlineMs: Infinity, signal, pacing: this.#pacing(caller) };
+    const client = await this.#connect(new NodeTransport(this.paths, origin), caller);
+    if (signal.aborted) await client.close();
+    else onAbort(signal, () => void client.close());
+    return { client };
   }
 
   /**
