@@ -6,6 +6,7 @@ const BENCHMARKS: Readonly<Record<string, string>> = {
   builds: 'two builds at the same time, with the CPU of each kind of process; --against TREE also selects it',
   day: 'a national sale day: random searches and paid orders through the gateway, an overload and an audit',
   peers: 'railkv beside etcd, Redis, PostgreSQL and MariaDB',
+  features: 'the CPU of each feature through each interface, on a small input and a hundred times as much',
   sustained: 'the rate over time while the data grows to many times the cache',
   overload: 'what a cluster does when more is asked of it than it can',
   opening: 'the first seconds of a sale against the warm rate, after a start and after idle minutes',

@@ -78,10 +78,11 @@ export async function startGateway(
   dist: string,
   nodes: BenchCluster,
   isReady: (origin: string) => Promise<boolean>,
+  { web = { limits: { requestsPerAddress: 1_000_000 } } as object, flags: sites = ['--only', 'shop'] } = {},
 ): Promise<GatewayProcess & { readonly origin: string }> {
   const railway = railwayOf(directory, dist, nodes);
-  const config = railway.configWith('web', { limits: { requestsPerAddress: 1_000_000 } });
-  const flags = ['--config', config, '--only', 'shop'];
+  const config = railway.configWith('web', { ...web });
+  const flags = ['--config', config, ...sites];
   const gateway = await railway.gateway('gateway', flags, (shop) => isReady(`http://${shop}`));
   gateway.server.start();
   await gateway.server.untilReady();

@@ -18,6 +18,7 @@ const KV = '/etcdserverpb.KV';
 export const PATH = {
   put: `${KV}/Put`,
   range: `${KV}/Range`,
+  deleteRange: `${KV}/DeleteRange`,
   txn: `${KV}/Txn`,
   watch: '/etcdserverpb.Watch/Watch',
   leaseGrant: '/etcdserverpb.Lease/LeaseGrant',

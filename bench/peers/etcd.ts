@@ -65,13 +65,13 @@ const called = (address: string, path: string, type: string, message: object): R
   headers: {},
 });
 
-class RunningEtcd implements RunningSystem {
+export class RunningEtcd implements RunningSystem {
   private sales = 0;
 
   constructor(
     readonly version: string,
     private readonly servers: readonly ServerProcess[],
-    private readonly leader: string,
+    readonly leader: string,
     private readonly answerBytes: number,
   ) {}
 
