@@ -55,6 +55,7 @@ const ARROWS = {
     'text',
   ],
   'ops/launch': [
+    'ops/backup',
     'ops/config',
     'railway/config',
     'ops/deploy',
