@@ -47,6 +47,22 @@ it('the command refuses an older Node.js', async () => {
   });
 });
 
+it('serve starts again in the same process to get a larger thread pool', async () => {
+  const { cwd } = await clusterFolder();
+  const preload = join(cwd, 'starts.cjs');
+  writeFileSync(preload, 'console.log(process.pid, process.env.UV_THREADPOOL_SIZE);');
+  const env = { ...process.env, UV_THREADPOOL_SIZE: undefined };
+  const serving = run(process.execPath, ['--require', preload, mainOf(), 'serve', '--node', 'n1'], {
+    cwd,
+    env,
+  });
+  const { pid } = serving.child;
+  await expect(serving).rejects.toMatchObject({
+    stdout: `${pid} undefined\n${pid} 16\n`,
+    stderr: expect.stringMatching(/^error: .*railkv init/s),
+  });
+});
+
 describe('on macOS', () => {
   const refusal = { code: 2, stderr: expect.stringContaining('a node on macOS serves only its own machine') };
 

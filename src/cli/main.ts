@@ -18,7 +18,10 @@ if (process.pid === 1) {
 }
 // Servers load the compiled modules, so that their stack traces and profiles name the source files. Other commands load the same
 // code from a bundle (scripts/bundle.mjs), because starting is most of their work.
-const isServer = ['start', 'serve', 'services', 'web'].includes(process.argv[2] ?? '');
+// `serve` without the size of the thread pool is no server yet, because it only checks its options and starts again.
+const command = process.argv[2] ?? '';
+const isServer =
+  command === 'serve' ? 'UV_THREADPOOL_SIZE' in process.env : ['start', 'services', 'web'].includes(command);
 const entry = isServer ? './this-process.js' : './bundle/this-process.js';
 const { runThisProcess } = (await import(entry)) as typeof import('./this-process.js');
 await runThisProcess(fileURLToPath(import.meta.url));

@@ -49,7 +49,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.end());
 
-/** Without this setting, `railkv serve` starts a second process and passes on its exit code. */
+/** Without this setting, `railkv serve` starts itself again. */
 const THREAD_POOL: Readonly<Record<string, string>> = { UV_THREADPOOL_SIZE: '16' };
 
 async function refused(

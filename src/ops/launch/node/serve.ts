@@ -21,7 +21,7 @@ import { type ClusterFile, nodeOf, readClusterFile } from '../../local-cluster/c
 import { restoreUnfinished } from '../../local-cluster/create-nodes.js';
 import { unfinishedIn } from '../../local-cluster/init-marker.js';
 import { configOf, storeOf } from '../../local-cluster/joined-node.js';
-import { onParentGone, PARENT_PIPE_ENV } from '../../local-cluster/parent-pipe.js';
+import { onParentGone } from '../../local-cluster/parent-pipe.js';
 import { requireLocalOnMacos, requireNodePlatform } from '../../local-cluster/platform.js';
 import type { Launcher } from '../launcher.js';
 import { isWarmUpOn, withWarmUp } from '../warm-up/warm-up.js';
@@ -37,8 +37,9 @@ export interface ServeValues extends JoinValues {
 export async function serveNode(values: ServeValues, host: Launcher): Promise<ExitCode> {
   requireNodePlatform();
   const check = values.data === undefined ? checkFile(values) : checkJoin(values);
+  // The sizes of the thread pool and of the young generation can be set only before Node.js starts.
   if (threadPoolProblem(host.terminal.env))
-    return await runAgain(nodesOnMachine(check.file?.config.nodes ?? [], values.node ?? ''));
+    runAgainWithThreadPool(serverFlags(nodesOnMachine(check.file?.config.nodes ?? [], values.node ?? '')));
   return check.kind === 'file'
     ? await serveOfFile(check.file, check.node, host.version)
     : await serveJoined(check.request, host, check.file);
@@ -76,17 +77,6 @@ function checkJoin(values: ServeValues): { kind: 'join'; request: JoinRequest; f
       'leave one of them out',
     );
   return { kind: 'join', request: readJoin(values), file: undefined };
-}
-
-/**
- * Runs the node as a child process and exits with it, because the sizes of the thread pool and of the young generation can
- * only be set before a process starts.
- * @param nodes The number of nodes on this machine.
- */
-async function runAgain(nodes: number): Promise<ExitCode> {
-  const code = await runAgainWithThreadPool(serverFlags(nodes), { [PARENT_PIPE_ENV]: '1' });
-  if (code !== 0) process.exit(code); // The child has printed any error. Pass its code on unchanged, because it may be 128 + a signal.
-  return EXIT.ok;
 }
 
 async function serveOfFile(file: ClusterFile, nodeId: string, version: string): Promise<ExitCode> {
