@@ -228,6 +228,11 @@ export interface TicketsApi extends TicketsOperatorApi {
       readonly cancelled?: boolean;
       readonly lastDates?: number;
       readonly nearDate?: string;
+      /**
+       * Sets `empty` in the runs that have no orders. It has their stops and seats only with `describe`.
+       * @internal
+       */
+      readonly empty?: 'mark' | 'describe';
     },
   ): AsyncIterable<RunSummary>;
 

@@ -1,6 +1,6 @@
 /**
  * The staff's calls that span many runs: the reports and the search for a passenger. They read run by run, because totals or an
- * index across runs would have to be written by every sale.
+ * index across runs would have to be written by every sale. The listing of a line marks the runs without orders, which need no call.
  */
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
@@ -19,6 +19,7 @@ import type {
   RunReport,
   SalesReport,
   SalesTotals,
+  SegmentLoad,
 } from './report-types.js';
 import { loadOf, SalesTally, segmentsOf } from './sales-tally.js';
 import type { ListedOrder, StaffApi } from './staff-api.js';
@@ -39,7 +40,8 @@ export class ManyRuns {
   async find(passenger: string, date: string, options: ManyRunsOptions): Promise<ListedOrder[]> {
     const found: ListedOrder[] = [];
     const runs = await this.#runs(await this.#lines(options), date, options);
-    await eachRun(runs, options, async ({ run }) => {
+    await eachRun(runs, options, async ({ run, empty }) => {
+      if (empty) return;
       for await (const order of this.staff.orders(run, { ...readOf(options), passenger })) found.push(order);
     });
     return found.sort((a, b) => a.departureMs - b.departureMs || compareText(a.reference, b.reference));
@@ -52,11 +54,12 @@ export class ManyRuns {
     const sellers = new SellerTallies(() => new SalesTally());
     const runs: RunReport[] = [];
     const lines = await this.#lines(request);
-    const summaries = (await this.#runs(lines, date, request)).filter(mayHaveOrders);
-    await eachRun(summaries, request, async ({ run, cancelled = false }) => {
-      const orders = (await this.#orders(run, read)).filter(includes);
-      const segments = date === undefined ? [] : segmentsOf(await this.tickets.run(run, read));
+    const summaries = await this.#runs(lines, date, request, date === undefined ? 'mark' : 'describe');
+    await eachRun(summaries.filter(mayHaveOrders), request, async (summary) => {
+      const { run, cancelled = false } = summary;
+      const orders = (await this.#orders(summary, read)).filter(includes);
       if (date === undefined && orders.length === 0) return;
+      const segments = date === undefined ? [] : await this.#segments(summary, read);
       const tally = new SalesTally();
       for (const order of orders) for (const each of [tally, all, sellers]) each.add(order);
       runs.push({ run, cancelled, ...tally.totals, segments, ...loadOf(segments) });
@@ -84,12 +87,12 @@ export class ManyRuns {
     const runs: CashReport['runs'][number][] = [];
     const lines = await this.#lines(request);
     // Runs that arrived long ago are read too, because staff can refund their tickets.
-    await eachRun(await this.#runs(lines, undefined, request), request, async ({ run }) => {
+    await eachRun(await this.#runs(lines, undefined, request), request, async (summary) => {
       const tally = new CashTally(request);
-      for (const order of await this.#orders(run, read))
+      for (const order of await this.#orders(summary, read))
         for (const each of [tally, all, sellers]) each.add(order);
       const { money } = tally;
-      if (money.length > 0) runs.push({ run, money });
+      if (money.length > 0) runs.push({ run: summary.run, money });
     });
     return {
       runs: runs.sort(byRun),
@@ -109,8 +112,13 @@ export class ManyRuns {
    * Reads all orders of a run before any is counted. A run that is retired during the read is then left out entirely, not half
    * counted.
    */
-  async #orders(run: RunKey, read: ReadCallOptions): Promise<Order[]> {
-    return await Array.fromAsync(this.staff.orders(run, read));
+  async #orders({ run, empty }: RunSummary, read: ReadCallOptions): Promise<Order[]> {
+    return empty ? [] : await Array.fromAsync(this.staff.orders(run, read));
+  }
+
+  async #segments({ run, empty }: RunSummary, read: ReadCallOptions): Promise<SegmentLoad[]> {
+    const unsold = empty && { stops: empty.stops, inventory: [{ published: empty.seats, sold: [] }] };
+    return segmentsOf(unsold ?? (await this.tickets.run(run, read)));
   }
 
   async #lines(options: ManyRunsOptions): Promise<string[]> {
@@ -123,13 +131,15 @@ export class ManyRuns {
     lines: readonly string[],
     date: string | undefined,
     options: ManyRunsOptions,
+    empty: 'mark' | 'describe' = 'mark',
   ): Promise<RunSummary[]> {
     // ListRuns would read an empty date as all dates.
     if (date === '') throw new RailkvError('INVALID_REQUEST', 'the date is empty: write it as YYYY-MM-DD');
     const read = readOf(options);
     const runs: RunSummary[] = [];
     await inParallel(lines, CONCURRENCY, async (line) => {
-      for await (const run of this.tickets.runs(line, { ...read, ...(date && { date }) })) runs.push(run);
+      for await (const run of this.tickets.runs(line, { ...read, empty, ...(date && { date }) }))
+        runs.push(run);
     });
     return runs;
   }

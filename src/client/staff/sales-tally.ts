@@ -86,7 +86,13 @@ export class SalesTally {
 }
 
 /** The segments from the first stop that allows boarding to the last that allows alighting. A cancelled run has none. */
-export function segmentsOf({ stops, inventory }: Pick<RunDetail, 'stops' | 'inventory'>): SegmentLoad[] {
+export function segmentsOf({
+  stops,
+  inventory,
+}: {
+  readonly stops: RunDetail['stops'];
+  readonly inventory: readonly Pick<RunDetail['inventory'][number], 'published' | 'sold'>[];
+}): SegmentLoad[] {
   const first = stops.findIndex(({ boarding }) => boarding !== 'none');
   const last = stops.findLastIndex(({ alighting }) => alighting !== 'none');
   const seats = sum(inventory.map(({ published }) => published));

@@ -58,7 +58,15 @@ export interface StaffApi {
    */
   orders(
     run: RunKey,
-    options?: ReadCallOptions & { readonly passenger?: string; readonly orderId?: string },
+    options?: ReadCallOptions & {
+      readonly passenger?: string;
+      readonly orderId?: string;
+      /**
+       * Allows the node to leave out the orders without links.
+       * @internal
+       */
+      readonly onlyLinked?: boolean;
+    },
   ): AsyncIterable<ListedOrder>;
 
   /**

@@ -5,7 +5,7 @@ import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import type { SignedTicket } from '../../rules/orders/barcode.js';
 import type { ClusterApi, TicketsApi } from '../api.js';
-import type { CommandOptions, ReadCallOptions } from '../call-options.js';
+import type { CommandOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
 import type { Reads } from '../delivery/reads.js';
@@ -94,15 +94,21 @@ export class Staff implements StaffApi {
 
   async *orders(
     { line, train, date }: RunKey,
-    options: ReadCallOptions & { readonly passenger?: string; readonly orderId?: string } = {},
+    options: Parameters<StaffApi['orders']>[1] = {},
   ): AsyncGenerator<ListedOrder, void, undefined> {
     // On the wire an empty id means all passengers.
     if (options.passenger === '')
       throw new RailkvError('INVALID_REQUEST', 'the passenger id is empty: omit it to list all orders');
-    const { passenger: passengerId = '', orderId } = options;
+    const { passenger: passengerId = '', orderId, onlyLinked } = options;
     let after: Uint8Array = new Uint8Array();
     do {
-      const request = { run: { line, train, date }, passengerId, after, ...(orderId && { orderId }) };
+      const request = {
+        run: { line, train, date },
+        passengerId,
+        after,
+        ...(orderId && { orderId }),
+        ...(onlyLinked && { onlyLinked }),
+      };
       const { response } = await this.reads.at(
         runKey(line, train, date),
         options.read ?? 'linearizable',

@@ -287,6 +287,7 @@ export function runSummaryFrom(run: pb.RunSummary): RunSummary {
     ...(run.cancelled && { cancelled: true }),
     ...(run.suspended && { suspended: true }),
     ...(run.suspensionLifted && { suspensionLifted: true }),
+    ...(run.empty && { empty: { stops: run.empty.stops.map(stopFrom), seats: run.empty.seats } }),
   };
 }
 

@@ -217,6 +217,8 @@ export class Tickets implements TicketsApi {
           onlyCancelled: options.cancelled ?? false,
           lastDates: options.lastDates ?? 0,
           nearDate: options.nearDate ?? '',
+          markEmpty: options.empty === 'mark',
+          describeEmpty: options.empty === 'describe',
           afterTrain: after.train,
           afterDate: after.date,
         }),

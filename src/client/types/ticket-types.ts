@@ -508,6 +508,11 @@ export interface RunSummary {
   readonly suspended?: true;
   /** Present if a person has lifted a suspension that its source has not taken back. */
   readonly suspensionLifted?: true;
+  /**
+   * Present only if the listing asked for it and the run has no orders. A node of release 0.9 never reports it.
+   * @internal
+   */
+  readonly empty?: { readonly stops: readonly StopTime[]; readonly seats: number };
 }
 
 export type { Coordinates, Station, StationTransfer, TransferTrains, Translation };

@@ -6,7 +6,7 @@ import { nearDateFilter } from '../../../rules/trains/near-date.js';
 import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { labelJourney } from '../../../rules/trains/stop-labels.js';
 import type { BucketId } from '../../state/bucket.js';
-import { runBuckets } from '../buckets.js';
+import { runBucket, runBuckets } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
 import { isDate, isName } from '../commands/field-rules.js';
 import { type Delays, journeyDelay } from '../delays.js';
@@ -17,6 +17,7 @@ import type { Run } from '../runs/run.js';
 import type { SaleTimes } from '../runs/sale-times.js';
 import { daysToDeparture } from '../runs/stop-clock.js';
 import type { TicketMachine } from '../ticket-machine.js';
+import type { TicketState } from '../ticket-state.js';
 import type { PreparedAnswer, Question } from './question.js';
 import { limitOf } from './reads.js';
 
@@ -187,6 +188,10 @@ function journeyOf(line: string, { train, run, pattern, from, to }: Leg): pb.Tra
 
 // --- all runs ---
 
+/** The most runs of a page that needs disk reads for each run. The limits keep a listing from delaying sales. */
+const MARKED_RUNS_MAX = 256;
+const DESCRIBED_RUNS_MAX = 64;
+
 export function missingListRuns(
   { state }: TicketMachine,
   request: pb.ListRunsRequest.$Properties,
@@ -196,13 +201,15 @@ export function missingListRuns(
   return state.missingOfLine(request.line ?? '');
 }
 
-/** Lists runs in (train, date) order, using only the line's index. @throws RailkvError INVALID_REQUEST */
+/** Lists runs in (train, date) order, from the line's index. @throws RailkvError INVALID_REQUEST */
 export function listRuns(
   machine: TicketMachine,
   request: pb.ListRunsRequest.$Properties,
 ): pb.ListRunsResponse.$Properties {
   const line = request.line ?? '';
-  const limit = limitOf(request.limit, LIST_LIMIT_MAX);
+  const { markEmpty, describeEmpty } = request;
+  const runsMax = describeEmpty ? DESCRIBED_RUNS_MAX : markEmpty ? MARKED_RUNS_MAX : LIST_LIMIT_MAX;
+  const limit = Math.min(limitOf(request.limit, runsMax), runsMax);
   for (const [field, date] of [
     ['date', request.date],
     ['near_date', request.nearDate],
@@ -227,10 +234,28 @@ export function listRuns(
       if (request.onlyCancelled && !cancelled) continue;
       if (request.onlySuspended && !suspended && !suspensionLifted) continue;
       if (runs.length === limit) return { runs, more: true };
-      runs.push(summaryOf(line, train, date));
+      const summary = summaryOf(line, train, date);
+      if (markEmpty || describeEmpty)
+        summary.empty = emptyRunOf(machine.state, runBucket(line, train.name, date), describeEmpty === true);
+      runs.push(summary);
     }
   }
   return { runs, more: false };
+}
+
+/** @returns null if the run may have orders */
+function emptyRunOf(
+  state: TicketState,
+  bucket: BucketId,
+  describes: boolean,
+): pb.EmptyRun.$Properties | null {
+  state.refuseForeign(bucket);
+  if (!state.runs.isEmpty(bucket)) return null;
+  if (!describes) return {};
+  const run = state.runs.open(bucket, 'scan');
+  if (run === undefined) return null;
+  const seats = run.classes.values().reduce((sum, { published }) => sum + published, 0);
+  return { stops: [...run.presentPlan.stops], seats };
 }
 
 /** Returns the dates to list in order, or undefined for all. */

@@ -55,6 +55,7 @@ export function listOrders(
   return {
     orders: records
       .filter(({ requestId }) => !request.orderId || requestId === request.orderId)
+      .filter(({ outcome }) => !request.onlyLinked || outcome.order.links !== undefined)
       .filter(
         ({ caller, outcome }) => seller === undefined || sellerOf(caller, outcome.order.soldBy) === seller,
       )

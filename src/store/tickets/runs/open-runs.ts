@@ -5,10 +5,18 @@
 import { fail } from '../../../env/invariant.js';
 import type { BucketId, Rows } from '../../state/bucket.js';
 import { sameBucketDigest } from '../../state/bucket-digest.js';
+import { PagedBucket } from '../../state/paged-bucket.js';
 import { ROW_RUN } from '../buckets.js';
 import { damage } from '../damage.js';
 import type { Run } from './run.js';
-import { openRun, openTable, type RunDepth, type RunParts, rebuildRun } from './run-loading.js';
+import {
+  openRun,
+  openTable,
+  type RunDepth,
+  type RunParts,
+  rebuildRun,
+  storesNoOrder,
+} from './run-loading.js';
 import { decodeRunRow } from './run-row.js';
 import { type SaleTimes, saleTimesOf } from './sale-times.js';
 
@@ -31,7 +39,7 @@ const WAITING_ROWS_MAX = 3;
 /** This many changed rows of a group's busy runs may wait too, because their orders will be paid and notified soon. */
 export const UNSETTLED_ROWS_MAX = 128;
 
-const fingerprintOf = ({ rows }: Run): number => rows.digest.digest.low | 0;
+const fingerprintOf = ({ rows }: Pick<Run, 'rows'>): number => rows.digest.digest.low | 0;
 
 export class OpenRuns {
   readonly #runs = new Map<BucketId, Run>();
@@ -67,6 +75,15 @@ export class OpenRuns {
     if (known !== undefined) return known.sale;
     const row = this.parts.store.read(bucket, ROW_RUN);
     return row && saleTimesOf(decodeRunRow(row).sale);
+  }
+
+  /** Whether it is certain that a run has no orders. It does not open the run, and any doubt is left to the checks of `open`. */
+  isEmpty(bucket: BucketId): boolean {
+    const table = this.#runs.get(bucket)?.table;
+    if (table !== undefined) return !table.hasOrders();
+    const rows = new PagedBucket(this.parts.store, bucket);
+    const found = fingerprintOf({ rows });
+    return (this.#evicted.get(bucket) ?? found) === found && storesNoOrder(this.parts, rows);
   }
 
   /** A run that `open` has returned since the cache was last trimmed. */

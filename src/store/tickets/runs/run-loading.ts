@@ -66,6 +66,13 @@ function readHead(store: PagedStore, rows: PagedBucket): pb.RunIndexHead | undef
     : undefined;
 }
 
+/** Whether the stored rows of a run certainly include no order. It reads neither the plan nor the shared rows of orders. */
+export const storesNoOrder = (parts: RunParts, rows: PagedBucket): boolean =>
+  unlessCorrupt(() => {
+    const head = readHead(parts.store, rows);
+    return head?.orderRows === 0 && openTable(parts, { rows }, head)?.hasOrders() === false;
+  }) === true;
+
 /**
  * Queries need the seats of a run. Commands, and reads of orders, need its orders too. A scan needs the seats and does not count as
  * a use, because a gateway reads every run once.
@@ -117,13 +124,13 @@ function openSeats(store: PagedStore, run: Run, head: pb.RunIndexHead): boolean 
  */
 export function openTable(
   { store, cache }: RunParts,
-  run: Run,
+  { rows }: Pick<Run, 'rows'>,
   known?: pb.RunIndexHead,
 ): RequestTable | undefined {
   return unlessCorrupt(() => {
-    const head = known ?? readHead(store, run.rows);
-    const index = head && RunIndex.read(store, run.bucket, head);
-    return head && index && new RequestTable(run.rows, cache, index, head);
+    const head = known ?? readHead(store, rows);
+    const index = head && RunIndex.read(store, rows.id, head);
+    return head && index && new RequestTable(rows, cache, index, head);
   });
 }
 
