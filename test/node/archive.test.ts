@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileS
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 // Import these up front, because simulated time would keep advancing while the CLI loaded them on demand.
 import '../../src/cli/commands/archive/archive.js';
 import '../../src/cli/commands/archive/archived-order.js';
@@ -152,7 +152,64 @@ const inStore = (reference: string): Promise<string> =>
 const inArchive = async (reference: string): Promise<boolean> =>
   (await command('order', reference, '--archive', folder)).code === 0;
 
+/** Lists runs as a node of release 0.9 does, which does not mark the runs without orders. */
+const unmarked = () =>
+  clientWith({ runs: (line, { empty: _, ...options } = {}) => railkv.tickets.runs(line, options) });
+
+describe('a run without orders', () => {
+  it.each(['in memory', 'on disk'])('costs a report no call if it is %s', async (where) => {
+    await finish(Promise.all(['G1', 'G3', 'G5'].map((train) => publish(1, train))));
+    await finish(sell('a', runOf(1)));
+    const { stops } = await finish(railkv.tickets.run(runOf(1, 'G5')));
+    const amendment = {
+      baseVersion: 1,
+      reason: 'shorter',
+      stops: stops.map((stop, at) => (at === 0 ? { ...stop, boarding: 'none' as const } : stop)),
+    };
+    await finish(railkv.tickets.amend({ run: runOf(1, 'G5'), ...amendment }));
+    const reports = (client: ReturnType<typeof clientWith>): Promise<unknown[]> => {
+      const runs = new ManyRuns(client.tickets, client.staff, client.cluster);
+      const [fromMs, untilMs] = [EPOCH_MS, EPOCH_MS + DAY_MS];
+      return Promise.all([
+        runs.report({ date: dateOf(1) }),
+        runs.report({ placedFromMs: fromMs, placedUntilMs: untilMs }),
+        runs.cashReport({ fromMs, untilMs }),
+        runs.find('p-a', dateOf(1), {}),
+      ]);
+    };
+    const expected = await finish(reports(unmarked()));
+    expect(expected).toMatchObject([{ runs: { length: 3 } }, { runs: [{}] }, { runs: [{}] }, [{}]]);
+    if (where === 'on disk') cluster.node('n1').running.core.cache.trim(0);
+    const calls = [vi.spyOn(railkv.staff, 'orders'), vi.spyOn(railkv.tickets, 'run')];
+    expect(await finish(reports(clientWith()))).toEqual(expected);
+    const trains = calls.flatMap(({ mock }) => mock.calls.map(([{ train }]) => train));
+    expect(trains.filter((train) => train.startsWith('G'))).toEqual(Array(5).fill('G1'));
+  });
+
+  it.each([
+    ['marks', clientWith, 0],
+    ['does not mark', unmarked, 2],
+  ])('is archived if the node %s it', async (_, client, reads) => {
+    await finish(publish(1));
+    goToDay(KEEP_DAYS + 2);
+    const orders = vi.spyOn(railkv.staff, 'orders');
+    expect(await finish(archive(new ArchiveFolder(folder, 'sim'), client()))).toMatchObject({ runs: 1 });
+    expect(orders).toHaveBeenCalledTimes(reads);
+  });
+});
+
 describe('railkv archive', () => {
+  it('writes several files concurrently, but leaves at most 64 runs sealed if the writes fail', async () => {
+    const runs = Array.from({ length: 100 }, (_, at) => [1 + (at % 10), `G${at}`] as const);
+    await finish(Promise.all(runs.map(([day, train]) => publish(day, train))));
+    goToDay(KEEP_DAYS + 12);
+    const [seal, retire] = [vi.spyOn(railkv.tickets, 'seal'), vi.spyOn(railkv.tickets, 'retire')];
+    const write = vi.fn<ArchiveWriter['write']>().mockRejectedValue(new Error('full'));
+    await expect(finish(archive({ prepare: () => Promise.resolve(), write }))).rejects.toThrow('full');
+    expect([write, seal, retire].map(({ mock }) => mock.calls.length)).toEqual([6, 60, 0]);
+    expect(await finish(archive(new ArchiveFolder(folder, 'sim')))).toMatchObject({ runs: 100, files: 10 });
+  });
+
   it('leaves the reports unchanged if they read the archive, also if a run is both stored and archived', async () => {
     await twoDeparted();
     const reports = async (...more: string[]): Promise<unknown[]> => {

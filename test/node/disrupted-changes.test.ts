@@ -49,7 +49,13 @@ describe('a change fee', () => {
       await office.delay('D1', 70);
       await change(office, next.order.reference, ride('D3', 0, 1));
       const kept = async (...trains: Parameters<typeof runOf>[0][]): Promise<number> =>
-        (await runsLinkedToYounger(office.operator, trains.map(runOf), {})).size;
+        (
+          await runsLinkedToYounger(
+            office.operator,
+            trains.map(runOf).map((run) => ({ ...run, runs: [run] })),
+            {},
+          )
+        ).size;
       expect([await kept('G1', 'D1'), await kept('G1', 'D1', 'D3')]).toEqual([2, 0]);
     },
   );

@@ -28,7 +28,7 @@ export type ArchiveRecord = { readonly run: Omit<RunDetail, 'asOf'> } | { readon
 export type LineDay = Pick<RunKey, 'line' | 'date'>;
 
 export interface ArchiveWriter {
-  /** Checks that a file for these runs can be written. It is called before the runs are sealed (made permanently read-only). */
+  /** Checks that files of this date can be written. It is called before their runs are sealed (made permanently read-only). */
   prepare(day: LineDay): Promise<void>;
   /** Resolves once the records are durable and verified. If it rejects, no incomplete file was added. @returns the size of the file */
   write(day: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number>;

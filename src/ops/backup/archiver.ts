@@ -14,16 +14,20 @@ import {
   type RunKey,
 } from '../../client/index.js';
 import { awaitsReconciliation, restoreRecords } from '../../client/kv/restore-records.js';
+import { inParallel } from '../../env/in-parallel.js';
+import { compareText } from '../../env/sorted.js';
 import { pruneBuyerLists } from '../../railway/services/orders/list-pruning.js';
 import { restoreKey } from '../../rules/cluster/restore-record.js';
 import { DAY_MS } from '../../rules/dates.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { dateIn } from '../../text/time-zones.js';
 import type { ArchiveRecord, ArchiveWriter, LineDay } from './archive-files.js';
-import { nameOfRun, runsLinkedToYounger } from './linked-runs.js';
+import { emptyTrains, nameOfRun, runsLinkedToYounger } from './linked-runs.js';
 
-/** The most runs in one file. It also bounds how many runs stay sealed if a write fails. */
+/** The most runs in one file, and in all batches that are in progress. It therefore bounds how many runs stay sealed if a write fails. */
 const BATCH_RUNS_MAX = 64;
+/** How many lines are listed, or files are written, concurrently. */
+const CONCURRENCY = 16;
 
 export interface ArchiveClient {
   readonly tickets: Pick<RailkvClient['tickets'], 'lines' | 'runs' | 'run' | 'seal' | 'retire'>;
@@ -63,7 +67,7 @@ export async function departedRuns(
   call: CallOptions,
 ): Promise<Batch[]> {
   const batches: Batch[] = [];
-  for (const { line } of await tickets.lines(call)) {
+  await inParallel(await tickets.lines(call), CONCURRENCY, async ({ line }) => {
     const filling = new Map<string, Batch>();
     for await (const { run, arrivalMs } of tickets.runs(line, { ...call, read: 'linearizable' })) {
       if (arrivalMs >= beforeMs) continue;
@@ -72,8 +76,8 @@ export async function departedRuns(
       if (batch.runs.length < BATCH_RUNS_MAX) filling.set(run.date, batch);
       else filling.delete(run.date);
     }
-  }
-  return batches.sort((a, b) => a.date.localeCompare(b.date));
+  });
+  return batches.sort((a, b) => compareText(a.date, b.date) || compareText(a.line, b.line));
 }
 
 /**
@@ -113,12 +117,8 @@ export async function archiveRuns(
 ): Promise<Archived> {
   const result: Archived = { runs: 0, orders: 0, files: 0, bytes: 0, kept: [] };
   const { call } = options;
-
-  const linked = await runsLinkedToYounger(
-    client,
-    batches.flatMap(({ runs }) => runs),
-    call,
-  );
+  const read = { ...call, read: 'linearizable' } as const;
+  const linked = await runsLinkedToYounger(client, batches, call);
 
   const seal = async (run: RunKey): Promise<RunKey[]> => {
     const young = linked.get(nameOfRun(run));
@@ -139,12 +139,15 @@ export async function archiveRuns(
     }
   };
 
-  async function* recordsOf(runs: readonly RunKey[]): AsyncGenerator<ArchiveRecord> {
-    for (const key of runs) {
-      const { asOf: _, ...run } = await client.tickets.run(key, { ...call, read: 'linearizable' });
+  async function* recordsOf(sealed: Batch): AsyncGenerator<ArchiveRecord> {
+    const [empty, details] = await Promise.all([
+      emptyTrains(client, sealed, call),
+      Promise.all(sealed.runs.map((run) => client.tickets.run(run, read))),
+    ]);
+    for (const { asOf: _, ...run } of details) {
       yield { run };
       const check = new SoldSeats(run);
-      for await (const order of client.staff.orders(key, { ...call, read: 'linearizable' })) {
+      for await (const order of empty.has(run.run.train) ? [] : client.staff.orders(run.run, read)) {
         check.subtract(order);
         result.orders += 1;
         yield { order: options.withPassengers ? order : withoutPassengers(order) };
@@ -153,19 +156,41 @@ export async function archiveRuns(
     }
   }
 
-  for (const batch of batches) {
-    await writer.prepare(batch);
-    const sealed = (await Promise.all(batch.runs.map(seal))).flat();
-    if (sealed.length > 0) {
-      result.bytes += await writer.write(batch, recordsOf(sealed));
-      await Promise.all(sealed.map((run) => client.tickets.retire(run, call)));
+  const archive = async (batch: Batch): Promise<void> => {
+    const runs = (await Promise.all(batch.runs.map(seal))).flat();
+    if (runs.length > 0) {
+      const bytes = await writer.write(batch, recordsOf({ ...batch, runs }));
+      await Promise.all(runs.map((run) => client.tickets.retire(run, call)));
+      result.bytes += bytes;
       result.files += 1;
-      result.runs += sealed.length;
+      result.runs += runs.length;
     }
     options.onProgress?.(batch);
+  };
+
+  for (const round of roundsOf(batches)) {
+    // No write may begin before the folder of its date is durable.
+    for (const day of new Map(round.map((batch) => [batch.date, batch])).values()) await writer.prepare(day);
+    await inParallel(round, CONCURRENCY, archive);
   }
   return result;
 }
+
+/** Groups the batches that are archived concurrently. */
+function* roundsOf(batches: readonly Batch[]): Generator<Batch[]> {
+  let round: Batch[] = [];
+  for (const batch of batches) {
+    if (countRuns([...round, batch]) > BATCH_RUNS_MAX) {
+      yield round;
+      round = [];
+    }
+    round.push(batch);
+  }
+  yield round;
+}
+
+export const countRuns = (batches: readonly Batch[]): number =>
+  batches.reduce((sum, { runs }) => sum + runs.length, 0);
 
 /**
  * Checks that the orders read from a run add up to the sold seats in its inventory, which the store keeps separately. This

@@ -10,16 +10,29 @@ import {
   type RunKey,
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
+import type { LineDay } from './archive-files.js';
 
 const CONCURRENCY = 8;
 const ABSENT: ReadonlySet<string> = new Set(['RUN_RETIRED', 'RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
 
 interface RunReader {
-  readonly tickets: Pick<RailkvClient['tickets'], 'run'>;
+  readonly tickets: Pick<RailkvClient['tickets'], 'run' | 'runs'>;
   readonly staff: Pick<RailkvClient['staff'], 'orders'>;
 }
 
 export const nameOfRun = ({ line, train, date }: RunKey): string => `${line}/${train}/${date}`;
+
+/** Returns the trains of a line and date whose runs certainly have no orders. */
+export async function emptyTrains(
+  { tickets }: RunReader,
+  { line, date }: LineDay,
+  call: CallOptions,
+): Promise<Set<string>> {
+  const runs = await Array.fromAsync(
+    tickets.runs(line, { ...call, read: 'linearizable', date, empty: 'mark' }),
+  );
+  return new Set(runs.filter(({ empty }) => empty).map(({ run }) => run.train));
+}
 
 function ignoreAbsence(error: unknown): false {
   if (error instanceof RailkvError && ABSENT.has(error.reason)) return false;
@@ -28,16 +41,17 @@ function ignoreAbsence(error: unknown): false {
 
 /**
  * Links are followed from order to order, and not from run to run, because return trips would otherwise chain all runs together.
- * @param old All runs that are old enough. Every other run in the store counts as young.
+ * @param old All runs that are old enough, by line and date. Every other run in the store counts as young.
  * @returns the name of a young run, by the name of each old run that has to stay for it
  */
 export async function runsLinkedToYounger(
-  { tickets, staff }: RunReader,
-  old: readonly RunKey[],
+  client: RunReader,
+  old: readonly (LineDay & { readonly runs: readonly RunKey[] })[],
   call: CallOptions,
 ): Promise<Map<string, string>> {
+  const { tickets, staff } = client;
   const read = { ...call, read: 'linearizable' } as const;
-  const oldNames = new Set(old.map(nameOfRun));
+  const oldNames = new Set(old.flatMap(({ runs }) => runs.map(nameOfRun)));
   const isStored = new Map<string, Promise<boolean>>();
   const isYoung = async ({ line, train, date }: RunKey): Promise<boolean> => {
     const run = { line, train, date };
@@ -65,13 +79,16 @@ export async function runsLinkedToYounger(
   };
 
   const search = async (run: RunKey): Promise<void> => {
-    for await (const { reference, links = [] } of staff.orders(run, read))
+    for await (const { reference, links = [] } of staff.orders(run, { ...read, onlyLinked: true }))
       for (const other of links.flatMap((link) => parseOrderReference(link.reference) ?? [])) {
         if (!(await isYoung(other))) continue;
         kept.set(nameOfRun(run), nameOfRun(other));
         if (links.length > 1) await keepBooking(reference, nameOfRun(other));
       }
   };
-  await inParallel(old, CONCURRENCY, async (run) => void (await search(run).catch(ignoreAbsence)));
+  await inParallel(old, CONCURRENCY, async (day) => {
+    const empty = await emptyTrains(client, day, call);
+    for (const run of day.runs) if (!empty.has(run.train)) await search(run).catch(ignoreAbsence);
+  });
   return kept;
 }

@@ -5,6 +5,7 @@ import { ArchiveFolder, onOneDisk } from '../../../ops/backup/archive-files.js';
 import {
   archiveRuns,
   type Batch,
+  countRuns,
   departedRuns,
   type KeptRun,
   pruneLists,
@@ -68,9 +69,6 @@ function parseKeep(text: string): number {
     'give a number and a unit, such as --keep 35d',
   );
 }
-
-const countRuns = (batches: readonly Batch[]): number =>
-  batches.reduce((sum, { runs }) => sum + runs.length, 0);
 
 async function archive(
   invocation: Invocation,
