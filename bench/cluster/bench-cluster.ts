@@ -13,7 +13,7 @@ import { type ClusterOptions, NodeProcesses } from '../../test/cluster/node-proc
 import { certificatesFor } from '../../test/rig/cluster/certificates.js';
 import { type Driven, dismissLoadOf, drive, type Loop } from '../load/drive.js';
 import { memoryMbOf } from '../load/process-usage.js';
-import { type SdkOptions, sdkRequests } from '../load/sdk-requests.js';
+import { type SdkOptions, sdkOf, sdkRequests } from '../load/sdk-requests.js';
 import { profileFlags, type Setup } from './builds.js';
 import { leaderOf, publishTrain, registerLines } from './trains.js';
 
@@ -76,7 +76,9 @@ export class BenchCluster {
     });
     processes.startAll();
     await processes.ready();
-    const client = await connect({ seeds: processes.seeds, caller: 'bench', ...(tls && { tls }) });
+    // The build's own SDK registers the lines, because it decides how many share a group.
+    const sdk = await sdkOf(dist);
+    const client = await sdk.connect({ seeds: processes.seeds, caller: 'bench', ...(tls && { tls }) });
     const runs =
       lines === 0 ? [] : await publishTrain(client, await registerLines(client, lines, linesPerGroup), 'G1');
     await client.close();

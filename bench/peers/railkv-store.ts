@@ -3,6 +3,7 @@ import { pb } from '../../src/proto/index.js';
 import { BenchCluster, UNLIMITED_QUERIES } from '../cluster/bench-cluster.js';
 import type { Build } from '../cluster/builds.js';
 import { publishTrain, registerLines } from '../cluster/trains.js';
+import { sdkOf } from '../load/sdk-requests.js';
 import { soldAndNotified } from './railkv-services.js';
 import { type StoreOrderOptions, storeOrders } from './store-orders.js';
 import type { Prepared, System } from './system.js';
@@ -13,7 +14,7 @@ export const railkvStore = (name: string, { dist, ...setup }: Build, lines: numb
   needs: [],
   start: async (directory) => {
     const cluster = await BenchCluster.start(directory, dist, 0, 2, { yaml: UNLIMITED_QUERIES, ...setup });
-    const client = await cluster.connect();
+    const client = await (await sdkOf(dist)).connect({ seeds: cluster.processes.seeds, caller: 'bench' });
     await client.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
     const names = await registerLines(client, lines, setup.linesPerGroup);
     let published = 0;
