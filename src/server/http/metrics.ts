@@ -2,8 +2,9 @@
  * A node's Prometheus metrics. Hot paths only increment plain numbers, and all other values are read during a scrape. The metric
  * names are a public interface, and docs/metrics.md lists them.
  */
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Histogram, Registry } from 'prom-client';
 import { registerCredentialMetrics } from '../../edge/http/credential-metrics.js';
+import { registerProcessMetrics } from '../../edge/http/process-metrics.js';
 import type { ProcessCredentials } from '../../edge/identity/credential-watch.js';
 import type { pb } from '../../proto/index.js';
 import type { NodeStats } from '../host/node/node-stats.js';
@@ -149,22 +150,6 @@ const DEFINITIONS: { readonly [name in keyof Required<ScrapedStats>]: MetricDefi
 
 const WRITE_BUCKETS_S = [0.0001, 0.0003, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1, 5];
 
-/** The interval of the timer that samples the event loop delay. It also fires in an idle node. */
-const EVENT_LOOP_PRECISION_MS = 100;
-
-const EVENT_LOOP_LAGS = ['min', 'max', 'mean', 'p50', 'p90', 'p99'].map(
-  (which) => `nodejs_eventloop_lag_${which}_seconds`,
-);
-
-/** Subtracts the sampling interval from a lag gauge. Node.js records the whole time between samples, even when the node is idle. */
-function countLatenessOnly(registry: Registry, name: string): void {
-  const gauge = registry.getSingleMetric(name);
-  if (!(gauge instanceof Gauge)) throw new Error(`prom-client does not provide the gauge ${name}`);
-  const set = gauge.set.bind(gauge) as (labels: unknown, seconds: number) => void;
-  gauge.set = (labels: unknown, seconds?: number) =>
-    set(labels, Math.max(0, (seconds ?? 0) - EVENT_LOOP_PRECISION_MS / 1_000));
-}
-
 /** The outcome label of a command that succeeded. */
 const DONE = 'DONE';
 
@@ -181,11 +166,7 @@ export class NodeMetrics {
   ) {
     registerCredentialMetrics(this.#registry, credentials);
     const registers = [this.#registry];
-    collectDefaultMetrics({
-      register: this.#registry,
-      eventLoopMonitoringPrecision: EVENT_LOOP_PRECISION_MS,
-    });
-    for (const name of EVENT_LOOP_LAGS) countLatenessOnly(this.#registry, name);
+    registerProcessMetrics(this.#registry);
     this.#writeSeconds = new Histogram({
       name: 'railkv_synced_write_seconds',
       help: 'Duration of synced writes, by database. One log write is a batch of entries from many groups',

@@ -2,8 +2,9 @@
  * The Prometheus metrics of a service process: a latency histogram of its calls, and the services' own counters and gauges, which
  * are read at each scrape. docs/metrics.md lists the names.
  */
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { registerCredentialMetrics } from '../../../edge/http/credential-metrics.js';
+import { registerProcessMetrics } from '../../../edge/http/process-metrics.js';
 import type { ProcessCredentials } from '../../../edge/identity/credential-watch.js';
 import type { MetricSample } from '../services.js';
 
@@ -19,7 +20,7 @@ export class ServicesMetrics {
     credentials: () => ProcessCredentials | undefined = () => undefined,
   ) {
     registerCredentialMetrics(this.#registry, credentials);
-    collectDefaultMetrics({ register: this.#registry });
+    registerProcessMetrics(this.#registry);
     this.#calls = new Histogram({
       name: 'railkv_services_call_seconds',
       help: 'Duration of calls, by method and by result (OK or the error reason)',

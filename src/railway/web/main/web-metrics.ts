@@ -1,5 +1,6 @@
 /** The Prometheus metrics of a gateway. docs/metrics.md lists the names. */
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { registerProcessMetrics } from '../../../edge/http/process-metrics.js';
 import type { Work } from '../../../proto/services.js';
 import { ROUTE_CLASSES } from '../http/routes.js';
 import { SIGN_IN_RESULTS } from '../identity/oidc-sign-in.js';
@@ -43,7 +44,7 @@ export class WebMetrics implements ListenerEvents {
     for (const work of [...ROUTE_CLASSES, 'sold-out', 'room-poll'] as const) this.shed(work, 0);
     this.#refusals.inc({ cause: 'cluster' }, 0);
     for (const result of SIGN_IN_RESULTS) this.#signIns.inc({ result }, 0);
-    collectDefaultMetrics({ register: this.registry });
+    registerProcessMetrics(this.registry);
     // promtool rejects gauges whose names end in `_total`. The gauges without that suffix have the same counts, by type.
     for (const kind of ['handles', 'requests', 'resources'])
       this.registry.removeSingleMetric(`nodejs_active_${kind}_total`);
