@@ -62,6 +62,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     const connected = () => waitForCluster({ connect: open, waiting }, env);
     return {
       ...set,
+      isPlaintext: files === undefined,
       connect: async () => (await connected()).railkv,
     };
   };

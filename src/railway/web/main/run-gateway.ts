@@ -48,6 +48,8 @@ export interface SiteOptions {
   readonly publicUrl: string | undefined;
   /** Resolves once the cluster has responded. The shop and the console connect with different roles. */
   connect(): Promise<RailkvClient>;
+  /** True if the connection has no certificate. */
+  readonly isPlaintext?: boolean;
 }
 
 export interface StaffSiteOptions extends SiteOptions {
@@ -122,7 +124,8 @@ class GatewayRun {
   readonly #http: HttpServer;
   readonly #listeners: WebListener[] = [];
   readonly #clients: Pick<RailkvClient, 'close'>[] = [];
-  readonly #watches: ClusterWatch[] = [];
+  /** A site with a certificate has its own watch, because the nodes may reject that certificate alone. The other sites share one. */
+  readonly #watches = new Map<SiteOptions | undefined, ClusterWatch>();
   /** The connection of the first site. */
   #railkv: RailkvClient | undefined;
   #view: SearchView | undefined;
@@ -139,7 +142,7 @@ class GatewayRun {
     const { registry } = this.#metrics;
     registerCredentialMetrics(registry, options.credentials);
     const notReady = (): string | undefined =>
-      this.#notReady ?? this.#watches.find(({ notReady }) => notReady !== undefined)?.notReady;
+      this.#notReady ?? this.#watches.values().find(({ notReady }) => notReady !== undefined)?.notReady;
     this.#metrics.watchReadiness(() => notReady() === undefined);
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: registry.contentType, text: await registry.metrics() }),
@@ -195,9 +198,11 @@ class GatewayRun {
     const railkv = await site.connect();
     this.#clients.push(railkv);
     this.#railkv ??= railkv;
-    const watch = new ClusterWatch(railkv.cluster, this.env);
-    this.#watches.push(watch);
-    watch.start();
+    const watch = this.#watches.getOrInsertComputed(site.isPlaintext ? undefined : site, () => {
+      const own = new ClusterWatch(railkv.cluster, this.env);
+      own.start();
+      return own;
+    });
     const settings = { ...site, trustedProxies, limits, log, certificate: certificate?.current };
     const listener = await WebListener.open(settings, clock, this.#metrics);
     this.#listeners.push(listener);
@@ -309,7 +314,7 @@ class GatewayRun {
     this.#drain();
     this.#poller?.stop();
     this.#view?.stop();
-    for (const watch of this.#watches) watch.stop();
+    for (const watch of this.#watches.values()) watch.stop();
     await Promise.all(this.#listeners.map((listener) => listener.close(DRAIN_MS)));
     await Promise.all([...this.#clients.map((client) => client.close()), this.#http.close()]);
   }
