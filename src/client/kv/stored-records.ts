@@ -3,7 +3,7 @@
 import type { z } from 'zod';
 import { RailkvError } from '../../proto/errors.js';
 import type { KvApi } from '../api.js';
-import type { CallOptions } from '../call-options.js';
+import type { CallOptions, ReadLevel } from '../call-options.js';
 
 export type RecordStore = Pick<KvApi, 'get' | 'put' | 'delete' | 'scan' | 'compareAndSet'>;
 
@@ -24,10 +24,10 @@ export class StoredRecords<Value> {
   }
 
   /** Returns the records by name, in the order of their names. */
-  async all(limit?: number): Promise<Map<string, Value>> {
+  async all(limit?: number, read: ReadLevel = 'linearizable'): Promise<Map<string, Value>> {
     const range = { from: this.prefix, to: `${this.prefix.slice(0, -1)}0` };
     const records = new Map<string, Value>();
-    for await (const { key, value } of this.kv.scan({ ...range, ...LINEARIZABLE, ...(limit && { limit }) })) {
+    for await (const { key, value } of this.kv.scan({ ...range, read, ...(limit && { limit }) })) {
       const name = key.slice(this.prefix.length);
       records.set(name, this.#parse(name, value));
     }

@@ -1,7 +1,14 @@
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import type { Order } from '../../../client/index.js';
+import { silentLogger } from '../../../env/env.js';
+import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { DAY_MS } from '../../../rules/dates.js';
+import { memoryKv } from '../orders/testing/memory-kv.js';
+import { DifferenceBook } from './difference-book.js';
+import { MoneyWatch } from './money-watch.js';
+import { ReconciliationShares } from './reconciliation-shares.js';
+import { Takeover } from './takeover.js';
 import { OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 
 const MINUTE_MS = 60_000;
@@ -19,6 +26,21 @@ async function runFor(ms: number): Promise<void> {
   await shop.clock.advance(ms);
   await service.stop();
 }
+
+it('the poll makes no linearizable read, which would wake a quiesced group', async () => {
+  const { clock, clusters } = shop;
+  const [kv, env] = [memoryKv(shop.keys), { clock, random: seededRandom(1), log: silentLogger }];
+  const shares = [new ReconciliationShares(kv, 'sandbox', clusters, env)];
+  const watch = new MoneyWatch(new DifferenceBook(kv), new Takeover(kv, clusters, clock), shares, env);
+  watch.start();
+  await clock.advance(1_000);
+  const [get, scan] = [vi.spyOn(kv, 'get'), vi.spyOn(kv, 'scan')];
+  await clock.advance(5_000);
+  await watch.stop();
+  expect([get, scan].map(({ mock }) => mock.calls.map((call) => call.at(-1)))).toMatchObject(
+    Array(2).fill([{ read: 'session' }]),
+  );
+});
 
 it('a chargeback is a fault until an operator closes it, and a new difference of its payment is one again', async () => {
   const payment = await shop.pay(order);

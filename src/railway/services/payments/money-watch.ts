@@ -3,6 +3,7 @@
  * reconciliation that does not run. All of it is read from the store, so every process reports the same, also after a restart.
  */
 
+import type { ReadLevel } from '../../../client/index.js';
 import type { Restore } from '../../../client/kv/restore-records.js';
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
@@ -51,7 +52,8 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     private readonly chargebacks: ChargebackRule = 'keep-tickets',
   ) {
     const pauseMs = (): number => (this.#seen.restore === undefined ? PERIOD_MS : RESTORE_PERIOD_MS);
-    this.#poller = new PeriodicTask(env.clock, pauseMs, () => this.refresh());
+    // A linearizable poll would keep the group of the plain keys from quiescing.
+    this.#poller = new PeriodicTask(env.clock, pauseMs, () => this.refresh('session'));
   }
 
   start(): void {
@@ -63,14 +65,14 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
   }
 
   /** Reads the state again. If that fails, the previous state stays. */
-  async refresh(): Promise<void> {
+  async refresh(level: ReadLevel = 'linearizable'): Promise<void> {
     const read = ++this.#begun;
     try {
       const [restore, unlisted, open, ...reconciliations] = await Promise.all([
         this.takeover.unreconciled(),
         this.takeover.unlisted(),
-        this.book.open.all(COUNTED_MAX),
-        ...this.shares.map((shares) => shares.status()),
+        this.book.open.all(COUNTED_MAX, level),
+        ...this.shares.map((shares) => shares.status(level)),
       ]);
       if (read < this.#shown) return;
       this.#shown = read;

@@ -14,6 +14,7 @@ import { crc32c } from '@node-rs/crc32';
 import { z } from 'zod';
 import type { KvApi } from '../../../client/api.js';
 import { makeRandomId } from '../../../client/delivery/request-id.js';
+import type { ReadLevel } from '../../../client/index.js';
 import { updateJson } from '../../../client/kv/stored-records.js';
 import type { Env } from '../../../env/env.js';
 import { parseJson } from '../../../env/json.js';
@@ -112,8 +113,8 @@ export class ReconciliationShares {
     });
   }
 
-  async status(): Promise<ReconciliationStatus> {
-    const stored = await this.kv.get(this.#key, { read: 'linearizable' });
+  async status(read: ReadLevel = 'linearizable'): Promise<ReconciliationStatus> {
+    const stored = await this.kv.get(this.#key, { read });
     const { checkpointsMs, startedMs = 0, failure } = currentState(stored?.value, this.env.clock.wallMs());
     return { provider: this.provider, progressMs: Math.max(startedMs, Math.min(...checkpointsMs)), failure };
   }
