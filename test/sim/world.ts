@@ -211,8 +211,8 @@ export interface World {
 export interface Workload {
   /** Called once the cluster has bootstrapped. It starts calls and returns immediately, and does all later work in callbacks. */
   start(world: World): void;
-  /** The tags of the keys that transactions use. Groups are split between them. */
-  readonly tags: readonly string[];
+  /** Further plain keys at which groups are split, such as the tags that transactions use. */
+  readonly splitKeys: readonly string[];
   /** Stops starting new work, and resolves the requests whose outcome is unknown. */
   wind(): void;
   /**

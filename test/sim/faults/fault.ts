@@ -14,7 +14,7 @@ export interface FaultContext {
   readonly keeper: Keeper;
   readonly operator: Operator;
   readonly machines: Machines;
-  readonly workload: Pick<Workload, 'loseClient' | 'tags'>;
+  readonly workload: Pick<Workload, 'loseClient' | 'splitKeys'>;
   /** The route cache of each client. */
   readonly routes: readonly RememberingRoutes[];
   /** Whether a disk may be lost in this simulation. If so, every group must be able to tolerate that at all times. */

@@ -30,10 +30,10 @@ const ELSEWHERE = LINES.flatMap((line) => [
 function keyWithin({ range }: GroupMeta, { random, workload }: FaultContext): Uint8Array | undefined {
   const within = (keys: readonly Uint8Array[]): Uint8Array[] =>
     keys.filter((key) => compareKeys(key, range.start) > 0 && inRange(key, range.start, range.end));
-  const tags = workload.tags.map(plainKey);
+  const ofWorkload = workload.splitKeys.map(plainKey);
   const betweenLines = [...LINES, LATER_RUN.line].flatMap((line) => isolatingKeys(line, range));
   const [useful, others] = [
-    within([...BETWEEN_RUNS, ...BETWEEN_KEYS, ...tags, ...betweenLines]),
+    within([...BETWEEN_RUNS, ...BETWEEN_KEYS, ...ofWorkload, ...betweenLines]),
     within(ELSEWHERE),
   ];
   const from = useful.length > 0 && (others.length === 0 || random.chance(0.8)) ? useful : others;

@@ -4,6 +4,7 @@
  * - TransfersKeepTotal: the accounts of a tag always add up to 0.
  * - RevisionsRise: a lock's token is higher than that of every earlier holder.
  * - FormerHolderIsFenced: once a lock has a new holder, a former one can neither write nor release it.
+ * - PrefixIsDeleted: after `deletePrefix`, no key is left whose put was acknowledged before it.
  */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type {
@@ -21,7 +22,10 @@ import type { Recorder } from './recorder.js';
 import { attempt, pause } from './until-done.js';
 
 export const TAGS_PREFIX = 't/';
-export const TAGS: readonly string[] = ['a', 'b', 'c'].map((name) => `${TAGS_PREFIX}{${name}}`);
+const TAGS: readonly string[] = ['a', 'b', 'c'].map((name) => `${TAGS_PREFIX}{${name}}`);
+const DRAFTS_PREFIX = `${TAGS_PREFIX}drafts/`;
+/** The keys at which groups may be split: before each tag, and within the prefix that is deleted. */
+export const SPLIT_KEYS: readonly string[] = [...TAGS, `${DRAFTS_PREFIX}4`, `${DRAFTS_PREFIX}7`];
 
 const OPTIONS = { timeoutMs: 3_000 };
 const ACCOUNTS = [0, 1, 2];
@@ -50,6 +54,7 @@ export class KeyUsers {
       ...[1, 2].map((number) => this.#write(`writer${number}`)),
       ...[1, 2, 3, 4].map((number) => this.#compete(`holder${number}`)),
       this.#competeWithoutQueue('outsider'),
+      this.#deletePrefixes('cleaner'),
     ];
     void Promise.all(users).then(() => {
       this.done = true;
@@ -152,6 +157,28 @@ export class KeyUsers {
     for (const [at, { revision }] of detail.txn?.results.entries() ?? [])
       this.#revisions.set(operations?.[at]?.key ?? '', revision);
     return detail.txn;
+  }
+
+  /** Writes drafts and deletes their prefix. It sometimes breaks a lock in the same way, which then passes to its first waiter. */
+  async #deletePrefixes(name: string): Promise<void> {
+    const { world, random } = this;
+    const client = await world.connect(name);
+    const { kv } = client;
+    const written = new Set<string>();
+    for (; !this.#winding; await pause(world, random.between(200, 1_500))) {
+      const puts = Array.from({ length: random.between(1, 6) }, async () => {
+        const key = `${DRAFTS_PREFIX}${random.between(1, 9)}-${random.uint32()}`;
+        const ttl = random.chance(0.2) && { ttlMs: TTL_MS_MIN };
+        if (await this.#send(client, name, { success: [{ op: 'put', key, value: 'draft', ...ttl }] }))
+          written.add(key);
+      });
+      await Promise.all(puts);
+      if (random.chance(0.1)) await attempt(kv.deletePrefix(`${this.#drawLockTag()}/lock`, OPTIONS));
+      if ((await attempt(kv.deletePrefix(DRAFTS_PREFIX, OPTIONS))) === undefined) continue;
+      const left = await attempt(Array.fromAsync(kv.scan({ prefix: DRAFTS_PREFIX, ...OPTIONS })));
+      for (const { key } of left ?? [])
+        if (written.has(key)) world.fail('PrefixIsDeleted', `${key} exists after its prefix was deleted`);
+    }
   }
 
   // --- locks ---

@@ -9,7 +9,7 @@ import { Amender } from './amender.js';
 import { Archivist } from './archivist.js';
 import { CASHIER, Cashier } from './cashier.js';
 import { FeedConsumers } from './feed-consumers.js';
-import { KeyUsers, TAGS } from './key-users.js';
+import { KeyUsers, SPLIT_KEYS } from './key-users.js';
 import { LaterLine } from './later-line.js';
 import { LinkedBookings } from './linked-bookings.js';
 import { startMessengers } from './messengers.js';
@@ -55,8 +55,8 @@ export class Railway implements Workload {
     private readonly sharesGroups: boolean,
   ) {}
 
-  get tags(): readonly string[] {
-    return this.usesKeys ? TAGS : [];
+  get splitKeys(): readonly string[] {
+    return this.usesKeys ? SPLIT_KEYS : [];
   }
 
   start(world: World): void {
