@@ -49,7 +49,7 @@ export interface KvApi {
   /**
    * Deletes every key that begins with `prefix`, except the services' keys under `railkv/`. It is not atomic: a key that is written
    * meanwhile may remain, and after an error some keys may be gone. Repeat the call to finish it.
-   * @throws RailkvError INVALID_REQUEST if the prefix is empty or begins with `railkv/`.
+   * @throws RailkvError INVALID_REQUEST if the prefix is empty or begins with `railkv/`, or a reason of `delete`.
    */
   deletePrefix(prefix: string, options?: KvDeletePrefixOptions): Promise<KvPrefixDeleted>;
 
