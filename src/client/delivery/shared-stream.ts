@@ -149,7 +149,9 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
 
   /** Closes the stream and fails all queued and in-flight requests. */
   close(): void {
-    this.#failAll(new RailkvError('SHUTTING_DOWN', 'this client was closed'));
+    // A node closes a client after each typed call, and the stack traces of unused errors would be a twentieth of that call's cost.
+    if (this.#inFlight.all().length + this.#waiting.length === 0) this.#reset();
+    else this.#failAll(new RailkvError('SHUTTING_DOWN', 'this client was closed'));
   }
 
   #flushSoon(): void {
@@ -226,17 +228,22 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     state.stream.end();
   }
 
-  /** Fails all requests, because the stream was lost or is being abandoned. */
-  #failAll(error: RailkvError): void {
+  /** Cancels the stream, and forgets its requests. */
+  #reset(): void {
     const state = this.#state;
-    const inFlight = this.#inFlight.all();
-    const waiting = this.#waiting;
     this.#state = CLOSED;
     this.#inFlight = new InFlight<Request>();
     this.#waiting = [];
     this.#expiry?.timer.cancel();
     this.#expiry = undefined;
     if (state.name !== 'closed') state.stream.cancel();
+  }
+
+  /** Fails all requests, because the stream was lost or is being abandoned. */
+  #failAll(error: RailkvError): void {
+    const inFlight = this.#inFlight.all();
+    const waiting = this.#waiting;
+    this.#reset();
     const refused = REJECTED_ON_OPEN.has(error.reason) || hasNothingReadFlag(error);
     const maybeDone = refused ? error : this.unanswered('the stream was lost', error);
     const tooLarge = this.#tooLarge(inFlight, error);
