@@ -73,12 +73,14 @@ export async function startServices(
 }
 
 /** The rate limit of an address is lifted, because all load comes from one address. */
+const SHOP_ONLY = { web: { limits: { requestsPerAddress: 1_000_000 } }, flags: ['--only', 'shop'] };
+
 export async function startGateway(
   directory: string,
   dist: string,
   nodes: BenchCluster,
   isReady: (origin: string) => Promise<boolean>,
-  { web = { limits: { requestsPerAddress: 1_000_000 } } as object, flags: sites = ['--only', 'shop'] } = {},
+  { web, flags: sites }: { web: object; flags: readonly string[] } = SHOP_ONLY,
 ): Promise<GatewayProcess & { readonly origin: string }> {
   const railway = railwayOf(directory, dist, nodes);
   const config = railway.configWith('web', { ...web });

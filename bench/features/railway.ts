@@ -149,7 +149,7 @@ async function measureStaff(meter: Meter, site: Site, { run }: Trip): Promise<vo
     'operator: list lines': 'line list',
   };
   // A diagnosis exits with 5 if it finds a problem, such as a slow disk.
-  const unlessDiagnosis = (error: { code?: number }): void => {
+  const unlessDiagnosis = (error: Error & { code?: number }): void => {
     if (error.code !== 5) throw error;
   };
   for (const [feature, line] of Object.entries(commands))

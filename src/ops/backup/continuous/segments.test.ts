@@ -14,7 +14,7 @@ it('the logs of many small segments keep little more memory than their own size'
   }
   const logs = await Array.fromAsync(readLogs(store, 1, segments));
   expect(logs).toHaveLength(segments);
-  const kept = new Set(logs.map(({ entries }) => entries[0]!.data!.buffer));
+  const kept = new Set(logs.map(({ entries }) => entries[0]!.data.buffer));
   expect(kept.values().reduce((sum, { byteLength }) => sum + byteLength, 0)).toBeLessThan(
     2 * segments * data.length,
   );
