@@ -1,9 +1,11 @@
 /** Default reads, the delay of a watch, the TTL of a swap and the deletion of a prefix, with the real SDK on a simulated cluster. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runWith } from '../../src/cli/testing/fakes.js';
+import { CommandDelivery } from '../../src/client/delivery/command-delivery.js';
 import type { KvApi, KvPair, RailkvClient, ReadCallOptions, TicketsApi } from '../../src/client/index.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { plainKey } from '../../src/proto/keys.js';
+import { FLOOR_LEVEL, VERSIONS } from '../../src/proto/versions.js';
 import type { Cluster } from '../sim/cluster.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { TimeDriver } from '../sim/time-driver.js';
@@ -163,8 +165,33 @@ describe('deleting a prefix', () => {
     await railkv.cluster.changeGroup(1, { kind: 'split', key: plainKey('p/5') });
     const progress: number[] = [];
     expect(await kv.deletePrefix('p/', { onProgress: (n) => progress.push(n) })).toEqual({ deleted: 1_100 });
-    expect(progress).toEqual([500, 1_000, 1_100]);
+    expect(progress).toEqual([doomed.filter((key) => key < 'p/5').length, 1_100]);
     expect((await scan('p')).map(({ key }) => key)).toEqual(['p', 'p0']);
+  });
+
+  it('divides a page of long keys, and follows a split that happens after the page was listed', async () => {
+    const doomed = Array.from({ length: 500 }, (_, n) => `p/${1_000 + n}`.padEnd(256, '.'));
+    await Promise.all(doomed.map((key) => kv.put(key, '1')));
+    const { deliver } = CommandDelivery.prototype;
+    const delivering = vi.spyOn(CommandDelivery.prototype, 'deliver');
+    onTestFinished(() => delivering.mockRestore());
+    delivering.mockImplementationOnce(async function (this: CommandDelivery, ...call) {
+      await railkv.cluster.changeGroup(1, { kind: 'split', key: plainKey('p/11') });
+      return await deliver.apply(this, call);
+    });
+    const progress: number[] = [];
+    await kv.deletePrefix('p/', { onProgress: (n) => progress.push(n) });
+    expect(progress).toEqual([100, 340, 500]);
+    expect(await scan('p')).toEqual([]);
+  });
+
+  it('deletes each key with its own command while the cluster has the level of the previous release', async () => {
+    const { cluster: held } = await trainOnSale({ versions: { ...VERSIONS, level: FLOOR_LEVEL } });
+    onTestFinished(() => held.shutDown());
+    const { kv } = new TimeDriver(held.time).client(await connect(held, 'app'));
+    for (const key of ['p/a', 'p/b']) await kv.put(key, '1');
+    expect(await kv.deletePrefix('p/')).toEqual({ deleted: 2 });
+    expect(await Array.fromAsync(kv.scan({ prefix: 'p/' }))).toEqual([]);
   });
 
   it("never deletes the services' keys, and refuses an empty prefix", async () => {

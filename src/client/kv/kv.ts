@@ -150,7 +150,7 @@ export class Kv implements KvApi {
         'requestId',
         'kv.deletePrefix takes no requestId: it is safe to repeat without one',
       );
-    return await deletePrefix(this, checkString(prefix, 'prefix'), options);
+    return await deletePrefix(this, this.commands, checkString(prefix, 'prefix'), options);
   }
 
   async *scan(options: KvScanOptions = {}): AsyncGenerator<KvPair, void, undefined> {

@@ -60,7 +60,9 @@ const onlyReads = ({ getOutcome, kvTxn }: pb.Command.$Properties): boolean =>
   kvTxn ? [...(kvTxn.success ?? []), ...(kvTxn.failure ?? [])].every(({ get }) => get) : Boolean(getOutcome);
 
 function count(changes: Changes, command: pb.Command.$Properties): void {
-  const { purchase, publish, amend, kvDelete } = command;
+  const { purchase, publish, amend, kvDelete, kvDeletePage } = command;
+  for (const key of kvDeletePage?.keys ?? []) count(changes, { kvDelete: { key } });
+  if (kvDeletePage) return;
   const key = commandPlainKey(command) ?? '';
   if (key === BASE_REQUEST_KEY) changes.baseRequests += 1;
   if (isBackupKey(key) || onlyReads(command)) return;
