@@ -6,7 +6,6 @@
  */
 import { createHash } from 'node:crypto';
 import { pb } from '../../../proto/index.js';
-import { copyEntryData } from '../../../store/small-bytes.js';
 import type { LogPosition, Positions } from '../log/log-tail.js';
 import { asFault, type BackupStore, CONCURRENCY, numbered, started } from './backup-store.js';
 import { UnreadableObject } from './encryption.js';
@@ -148,7 +147,6 @@ export async function* readLogs(
 ): AsyncGenerator<pb.GroupLog> {
   for await (const segment of readSegments(store, first, last)) {
     if (segment instanceof UnreadableObject) throw segment;
-    // A replay keeps many thousands of logs, and each would otherwise keep the 64 KiB into which zlib has inflated its segment.
-    for (const log of segment.logs) yield pb.GroupLog.decode(copyEntryData(log));
+    for (const log of segment.logs) yield pb.GroupLog.decode(log);
   }
 }
