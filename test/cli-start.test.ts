@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { projectRoot } from './cluster/project-root.js';
 
 const LIST_SCRIPTS = `process.on('exit', () => {
@@ -40,6 +40,8 @@ it('every command loads from the bundle alone, so that no class exists twice', (
 });
 
 it('a server loads the compiled modules alone, so that its stack traces name them', () => {
+  vi.stubEnv('UV_THREADPOOL_SIZE', '16'); // Without it, `serve` only starts again with it.
+  onTestFinished(() => void vi.unstubAllEnvs());
   const scripts = scriptsOf('serve', '--help');
   expect(unbundled(scripts)).toContainEqual(expect.stringContaining('server/main/run-node.js'));
   expect(scripts.filter((url) => url.includes('/cli/bundle/'))).toEqual([]);

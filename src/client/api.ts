@@ -30,6 +30,15 @@ import type { Cluster, ClusterNode, NodeProbe, Route, RoutesQuery } from './rout
 import type { StaffApi } from './staff/staff-api.js';
 import type { Amendment, Backdating, Cancellation, SuspensionRequest } from './types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
+import type {
+  FareRecordChange,
+  Line,
+  LineRegistration,
+  Registration,
+  SampleJourney,
+  Station,
+  StationLines,
+} from './types/catalogue-types.js';
 import type { DelayReport } from './types/delay-types.js';
 import type { ReplicaChunk } from './types/export-types.js';
 import type { GatewayReport } from './types/gateway-types.js';
@@ -39,23 +48,16 @@ import type { BlockRequest, SeatMap } from './types/seat-types.js';
 import type {
   BuyRequest,
   ExternalOption,
-  FareRecordChange,
   HoldRequest,
-  Line,
-  LineRegistration,
   LostOrder,
   NewRunPlan,
   Order,
-  Registration,
   RunDetail,
   RunKey,
   RunSummary,
-  SampleJourney,
   SearchRequest,
   SearchResult,
   Settlement,
-  Station,
-  StationLines,
   Trip,
 } from './types/ticket-types.js';
 

@@ -7,7 +7,7 @@ import type { pb } from '../../proto/index.js';
 import { compareLines } from '../../rules/cluster/line-ranges.js';
 import { transferBytes } from '../../rules/stations/station-transfers.js';
 import { wholeStationToWire } from '../../rules/stations/stations.js';
-import type { LineRegistration } from '../types/ticket-types.js';
+import type { LineRegistration } from '../types/catalogue-types.js';
 
 /** The placement driver's limit on lines per message. */
 const LINES_MAX = 256;

@@ -5,7 +5,8 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { TicketsApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
-import type { Line, RunSummary, SampleJourney, Station } from '../types/ticket-types.js';
+import type { Line, SampleJourney, Station } from '../types/catalogue-types.js';
+import type { RunSummary } from '../types/ticket-types.js';
 
 /** These limits bound the cost on a large railway, where the result is a sample. */
 const COMPARED_LINES_MAX = 64;

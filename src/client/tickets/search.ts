@@ -14,15 +14,8 @@ import { asOfFrom, LEVELS, type Reads } from '../delivery/reads.js';
 import { SearchGate } from '../delivery/search-gate.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { Placement } from '../routing/placement.js';
-import type {
-  Offer,
-  SearchRequest,
-  SearchResult,
-  Station,
-  StationLines,
-  Trip,
-  UnansweredLine,
-} from '../types/ticket-types.js';
+import type { Station, StationLines } from '../types/catalogue-types.js';
+import type { Offer, SearchRequest, SearchResult, Trip, UnansweredLine } from '../types/ticket-types.js';
 import { type Lookup, StationCache } from './station-cache.js';
 import { offerFrom, stationLinesFrom } from './ticket-results.js';
 

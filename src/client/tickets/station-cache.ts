@@ -1,6 +1,6 @@
 /** Remembers briefly which stations and lines a name stands for, so that most searches need no lookup at the placement driver. */
 import type { Clock } from '../../env/env.js';
-import type { StationLines } from '../types/ticket-types.js';
+import type { StationLines } from '../types/catalogue-types.js';
 
 /** A stale search may miss a line or station that another client has registered within this time. */
 export const STATION_CACHE_MS = 5_000;

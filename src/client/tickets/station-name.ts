@@ -1,6 +1,6 @@
 /** Chooses the name under which a station is shown. */
 import { nameIn } from '../../rules/stations/translations.js';
-import type { Station } from '../types/ticket-types.js';
+import type { Station } from '../types/catalogue-types.js';
 
 /**
  * Returns the station's name in a language, or the timetable's name if it has no translation. If another station has the same name,

@@ -12,10 +12,10 @@ import { dayStartMs as serviceDayStartMs } from '../../rules/zone-offsets.js';
 import type { AsOf } from '../call-options.js';
 import { asOfFrom } from '../delivery/reads.js';
 import type { Amendment, Cancellation } from '../types/amendment-requests.js';
+import type { Line, StationLines } from '../types/catalogue-types.js';
 import type {
   ClassInventory,
   Coach,
-  Line,
   NewRunPlan,
   Offer,
   OfferStop,
@@ -25,7 +25,6 @@ import type {
   RunKey,
   RunSummary,
   SeatBlock,
-  StationLines,
   StopTime,
   StopUse,
   Ticket,

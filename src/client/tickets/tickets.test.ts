@@ -272,7 +272,7 @@ describe('registering lines', () => {
         created: part.length,
       };
     });
-    const registration = await run(railkv.tickets.registerLines(lines));
+    const registration = await run(railkv.tickets.registerLines(lines, { linesPerGroup: 1 }));
     expect(asked.map(({ count }) => count)).toEqual([256, 44]);
     expect(registration.created).toBe(300);
     expect(registration.lines.map(({ line }) => line)).toEqual(lines.map(({ line }) => line));

@@ -32,29 +32,31 @@ import type { Feeds } from '../feed/feeds.js';
 import type { Placement } from '../routing/placement.js';
 import type { Amendment, Backdating, Cancellation, SuspensionRequest } from '../types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from '../types/amendment-types.js';
+import type {
+  FareRecordChange,
+  Line,
+  LineRegistration,
+  Registration,
+  SampleJourney,
+  Station,
+  StationLines,
+} from '../types/catalogue-types.js';
 import type { DelayReport } from '../types/delay-types.js';
 import type { Replayable } from '../types/replay-types.js';
 import type { BlockRequest, SeatMap } from '../types/seat-types.js';
 import type {
   BuyRequest,
   ExternalOption,
-  FareRecordChange,
   HoldRequest,
-  Line,
-  LineRegistration,
   LostOrder,
   NewRunPlan,
   Order,
-  Registration,
   RunDetail,
   RunKey,
   RunSummary,
-  SampleJourney,
   SearchRequest,
   SearchResult,
   Settlement,
-  Station,
-  StationLines,
   Trip,
 } from '../types/ticket-types.js';
 import { previewFrom, saleTimesToWire, sinceToWire } from './amendment-results.js';

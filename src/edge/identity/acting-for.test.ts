@@ -112,7 +112,12 @@ describe('the audit record of a sale on behalf of a buyer', () => {
   it('names the key of a command on a plain key', () => {
     for (const kind of COMMAND_KINDS.filter((each) => each.startsWith('kv')))
       expect(
-        auditedCommand(seller, '', encode({ [kind]: { key: 'k', success: [{ key: 'k' }] } }), 'alice')?.on,
+        auditedCommand(
+          seller,
+          '',
+          encode({ [kind]: { key: 'k', keys: ['k'], success: [{ key: 'k' }] } }),
+          'alice',
+        )?.on,
         kind,
       ).toBe('k');
   });

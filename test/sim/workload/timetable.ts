@@ -2,7 +2,8 @@
  * The small timetable of a simulation. It has few seats, so that buyers compete for the last one, and overlapping segments. One
  * train is hot, and one is only bought outright, so that a linearizability search can check its history.
  */
-import type { LineRegistration, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
+import type { LineRegistration } from '../../../src/client/types/catalogue-types.js';
+import type { RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
 import { dayStartMs } from '../../../src/rules/zone-offsets.js';
 import { SeededRandom } from '../seeded-random.js';
 

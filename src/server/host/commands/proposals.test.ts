@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { lineKey, prefixEnd } from '../../../proto/keys.js';
-import { TIME_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import { testEnv } from '../../../store/testing/world.js';
+import { type DecodedEntry, decodeCommandEntry } from '../../../store/tickets/commands/command-entry.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../../../store/tickets/limits.js';
 import { HOST_LIMITS } from '../node-config.js';
 import { DigestTurn } from '../replica/digest-turn.js';
@@ -184,8 +185,8 @@ describe('a GetOutcome command', () => {
 
 describe('an entry', () => {
   /** A leader with one purchase to propose, whose group is due to name a digest. */
-  const leading = (seller = '', format = 1, notAfterMs = 1_000) => {
-    const entries: pb.CommandEntry[] = [];
+  const leading = (seller = '', notAfterMs = 1_000) => {
+    const entries: DecodedEntry[] = [];
     const digestTurn = new DigestTurn({ monotonicMs: () => 0 }, HOST_LIMITS);
     digestTurn.applied(HOST_LIMITS.digestLogBytes);
     const log = { answer: 'ok' };
@@ -201,13 +202,13 @@ describe('an entry', () => {
       joinRound: () => true,
       waitsForCut: () => false,
       propose: (data: Uint8Array) => {
-        if (log.answer === 'ok') entries.push(pb.CommandEntry.decode(data));
+        if (log.answer === 'ok') entries.push(decodeCommandEntry(data)!);
         return log.answer;
       },
     };
     const checks = {
       ...NO_BLOCKERS,
-      commandFormat: () => format,
+      commandFormat: () => ENTRY_FORMAT_MAX,
       latestMs: () => 10_000,
     } as unknown as CommandChecks;
     const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, checks);
@@ -244,25 +245,27 @@ describe('an entry', () => {
 
   it('records the seller beside the buyer, for audits', () => {
     for (const seller of ['kiosk-7', '']) {
-      const { proposals, entries } = leading(seller);
+      const { proposals, replica } = leading(seller);
+      const propose = vi.spyOn(replica, 'propose');
       proposals.offer();
-      expect(entries).toMatchObject([{ commands: [{ caller: 'alice', seller }] }]);
+      const { purchases } = pb.CommandEntry.decode(propose.mock.calls[0]![0]);
+      expect(purchases?.buyers).toMatchObject([{ caller: 'alice', seller }]);
     }
   });
 
-  it('flags request ids that may have been sent before, in formats that support it', () => {
-    for (const format of [TIME_ENTRY_FORMAT - 1, TIME_ENTRY_FORMAT]) {
-      const { proposals, submit, entries } = leading('', format);
-      submit(2, true);
-      proposals.offer();
-      const told = entries.flatMap(({ commands }) => commands.map(({ maybeDone }) => maybeDone));
-      expect(told).toEqual([false, format === TIME_ENTRY_FORMAT]);
-    }
+  it('flags request ids that may have been sent before', () => {
+    const { proposals, submit, entries } = leading();
+    submit(2, true);
+    proposals.offer();
+    expect(entries.flatMap(({ commands }) => commands.map(({ maybeDone }) => maybeDone))).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it("may set the group's time back only if a client's clock agrees with the leader's", () => {
     const bound = (notAfterMs: number, hasTimelyCommand = false): number | undefined => {
-      const { proposals, submit, entries } = leading('', TIME_ENTRY_FORMAT, notAfterMs);
+      const { proposals, submit, entries } = leading('', notAfterMs);
       if (hasTimelyCommand) submit(2);
       proposals.offer();
       return entries[0]?.latestMs;

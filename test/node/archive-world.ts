@@ -1,0 +1,144 @@
+/** The simulated cluster, the order services and the archive folder that the tests of archiving use. */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach } from 'vitest';
+// Import these up front, because simulated time would keep advancing while the CLI loaded them on demand.
+import '../../src/cli/commands/archive/archive.js';
+import '../../src/cli/commands/archive/archived-order.js';
+import '../../src/cli/commands/archive/archived-report.js';
+import '../../src/cli/commands/order.js';
+import '../../src/cli/commands/run/run.js';
+import '../../src/cli/commands/seats.js';
+import '../../src/cli/commands/staff/passengers.js';
+import '../../src/cli/commands/staff/report.js';
+import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
+import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import { silentLogger } from '../../src/env/env.js';
+import type { ArchiveWriter } from '../../src/ops/backup/archive-files.js';
+import { type ArchiveClient, archiveRuns, departedRuns } from '../../src/ops/backup/archiver.js';
+import { addDays, DAY_MS } from '../../src/rules/dates.js';
+import { SimClientTransport } from '../sim/client-transport.js';
+import { Cluster } from '../sim/cluster.js';
+import { connectOver } from '../sim/connect-over.js';
+import { ALICE, OrderServices } from '../sim/order-services.js';
+import { LINE, lineEntry } from '../sim/sample-commands.js';
+import { EPOCH_MS, NodeClock } from '../sim/virtual-clock.js';
+
+export const KEEP_DAYS = 35;
+export const STATIONS = ['VNP', 'JNK', 'NKH', 'AOH'];
+export const dateOf = (day: number): string => addDays('2026-12-01', day);
+export const runOf = (day: number, train = 'G1'): RunKey => ({ line: LINE, train, date: dateOf(day) });
+
+export let cluster: Cluster;
+export let group: number;
+export let clock: NodeClock;
+export let railkv: RailkvClient;
+export let shop: OrderServices;
+export let folder: string;
+
+export async function start(): Promise<void> {
+  cluster = await Cluster.start({ seed: 1, nodes: 1, ackQuorum: 1 });
+  [group = 0] = await cluster.registerLines([lineEntry()]);
+  clock = new NodeClock(cluster.time);
+  const env = { clock, random: cluster.random.fork(), log: silentLogger };
+  const options = { seeds: [cluster.node('n1').address], caller: 'orders' };
+  railkv = await cluster.finish(connectOver(new SimClientTransport(cluster), env, options));
+  shop = await OrderServices.start(cluster, undefined, () => railkv);
+}
+
+/** Gives each test of the calling file a new cluster and an empty archive. */
+export function useArchiveWorld(): void {
+  beforeEach(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'railkv-archive-'));
+    await start();
+  });
+  afterEach(() => {
+    cluster.shutDown();
+    rmSync(folder, { recursive: true });
+  });
+}
+
+export function goToDay(day: number): void {
+  for (const each of [clock, shop.clock, cluster.node('n1').clock]) each.offsetMs = day * DAY_MS;
+}
+
+/** Runs the simulation in short steps until the work is done, because it waits for real files too. */
+export async function finish<T>(work: Promise<T>): Promise<T> {
+  const progress = { isDone: false };
+  const done = (): boolean => (progress.isDone = true);
+  work.then(done, done);
+  while (!progress.isDone) await cluster.run(1);
+  return await work;
+}
+
+export function publish(day: number, train = 'G1'): Promise<unknown> {
+  const stops = STATIONS.map((station, at) => {
+    const timeS = 36_000 + 3_600 * at;
+    return { station, name: station, arrivalS: timeS, departureS: timeS };
+  });
+  const coaches = [{ number: 1, class: 'second', rows: 2, letters: 'AB', windows: 'A', aisles: 'B' }];
+  const dayStartMs = EPOCH_MS + day * DAY_MS;
+  return railkv.tickets.publish({ run: runOf(day, train), stops, coaches, dayStartMs, timezone: 'UTC' });
+}
+
+export async function sell(key: string, run: RunKey): Promise<string> {
+  const reference = (await shop.place(key, { run })).order?.reference ?? '';
+  await shop.pay(reference);
+  // A run stays in the store until its buyers are notified.
+  const buyer = { buyer: ALICE.id };
+  const { changes = [] } = await railkv.tickets.order(reference, buyer);
+  await railkv.ledger.recordNotification(reference, { revision: changes.length }, buyer);
+  return reference;
+}
+
+/** Sells one order on each of two runs, and advances the time until both runs are old enough to be archived. */
+export async function twoDeparted(): Promise<string[]> {
+  await finish(Promise.all([publish(1), publish(1, 'G3'), publish(30)]));
+  const references = [await finish(sell('a', runOf(1))), await finish(sell('b', runOf(1, 'G3')))];
+  goToDay(KEEP_DAYS + 2);
+  return references;
+}
+
+export async function archive(writer: ArchiveWriter, client: ArchiveClient = railkv) {
+  const batches = await departedRuns(client, clock.wallMs() - KEEP_DAYS * DAY_MS, {});
+  return await archiveRuns(client, writer, batches, { withPassengers: false, call: {} });
+}
+
+/** The client, with some calls replaced. */
+export function clientWith(replaced: Partial<ArchiveClient['tickets']> = {}) {
+  const { tickets, staff, kv, cluster: nodes } = railkv;
+  const bound = <T extends object>(api: T): T =>
+    new Proxy({} as T, {
+      get: (_, name) =>
+        (Reflect.get(replaced, name) as unknown) ??
+        (Reflect.get(api, name) as (() => unknown) | undefined)?.bind(api),
+    });
+  const { lines, runs, run, search, seal, retire } = bound(tickets);
+  return {
+    tickets: { lines, runs, run, search, seal, retire },
+    staff: bound(staff),
+    kv: bound(kv),
+    cluster: bound(nodes),
+  };
+}
+
+export function command(...args: string[]) {
+  const terminal = new FakeTerminal();
+  terminal.time = clock.wallMs();
+  return finish(runWith(args, clientWith(), terminal));
+}
+
+export const files = (): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.includes('.'))
+    .map((name) => join(folder, name));
+export const inStore = (reference: string): Promise<string> =>
+  finish(
+    railkv.tickets.order(reference, { buyer: ALICE.id }).then(
+      ({ state }) => state,
+      ({ reason }: { reason: string }) => reason,
+    ),
+  );
+export const inArchive = async (reference: string): Promise<boolean> =>
+  (await command('order', reference, '--archive', folder)).code === 0;
