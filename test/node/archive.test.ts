@@ -96,14 +96,14 @@ describe('a run without orders', () => {
 });
 
 describe('railkv archive', () => {
-  it('writes several files concurrently, but leaves at most 64 runs sealed if the writes fail', async () => {
+  it('seals the runs of several files together, but leaves at most 64 sealed if a write fails', async () => {
     const runs = Array.from({ length: 100 }, (_, at) => [1 + (at % 10), `G${at}`] as const);
     await finish(Promise.all(runs.map(([day, train]) => publish(day, train))));
     goToDay(KEEP_DAYS + 12);
     const [seal, retire] = [vi.spyOn(railkv.tickets, 'seal'), vi.spyOn(railkv.tickets, 'retire')];
     const write = vi.fn<ArchiveWriter['write']>().mockRejectedValue(new Error('full'));
     await expect(finish(archive({ prepare: () => Promise.resolve(), write }))).rejects.toThrow('full');
-    expect([write, seal, retire].map(({ mock }) => mock.calls.length)).toEqual([6, 60, 0]);
+    expect([write, seal, retire].map(({ mock }) => mock.calls.length)).toEqual([1, 60, 0]);
     expect(await finish(archive(new ArchiveFolder(folder, 'sim')))).toMatchObject({ runs: 100, files: 10 });
   });
 

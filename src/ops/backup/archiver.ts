@@ -26,8 +26,15 @@ import { emptyTrains, nameOfRun, runsLinkedToYounger } from './linked-runs.js';
 
 /** The most runs in one file, and in all batches that are in progress. It therefore bounds how many runs stay sealed if a write fails. */
 const BATCH_RUNS_MAX = 64;
-/** How many lines are listed, or files are written, concurrently. */
+/** How many lines are listed concurrently. */
 const CONCURRENCY = 16;
+
+/** The runs of a batch that could be sealed, and the trains among them that have no orders. */
+interface SealedBatch {
+  readonly batch: Batch;
+  readonly details: readonly RunDetail[];
+  readonly empty: ReadonlySet<string>;
+}
 
 export interface ArchiveClient {
   readonly tickets: Pick<RailkvClient['tickets'], 'lines' | 'runs' | 'run' | 'seal' | 'retire'>;
@@ -139,11 +146,16 @@ export async function archiveRuns(
     }
   };
 
-  async function* recordsOf(sealed: Batch): AsyncGenerator<ArchiveRecord> {
+  const sealAll = async (batch: Batch): Promise<SealedBatch> => {
+    const runs = (await Promise.all(batch.runs.map(seal))).flat();
     const [empty, details] = await Promise.all([
-      emptyTrains(client, sealed, call),
-      Promise.all(sealed.runs.map((run) => client.tickets.run(run, read))),
+      emptyTrains(client, batch, call),
+      Promise.all(runs.map((run) => client.tickets.run(run, read))),
     ]);
+    return { batch, empty, details };
+  };
+
+  async function* recordsOf({ empty, details }: SealedBatch): AsyncGenerator<ArchiveRecord> {
     for (const { asOf: _, ...run } of details) {
       yield { run };
       const check = new SoldSeats(run);
@@ -156,27 +168,28 @@ export async function archiveRuns(
     }
   }
 
-  const archive = async (batch: Batch): Promise<void> => {
-    const runs = (await Promise.all(batch.runs.map(seal))).flat();
-    if (runs.length > 0) {
-      const bytes = await writer.write(batch, recordsOf({ ...batch, runs }));
-      await Promise.all(runs.map((run) => client.tickets.retire(run, call)));
-      result.bytes += bytes;
-      result.files += 1;
-      result.runs += runs.length;
-    }
-    options.onProgress?.(batch);
-  };
-
   for (const round of roundsOf(batches)) {
     // No write may begin before the folder of its date is durable.
     for (const day of new Map(round.map((batch) => [batch.date, batch])).values()) await writer.prepare(day);
-    await inParallel(round, CONCURRENCY, archive);
+    const sealed = await Promise.all(round.map(sealAll));
+    const written: RunKey[] = [];
+    try {
+      // The files are written in turn, so that the order of the calls does not depend on the disk's timing.
+      for (const each of sealed.filter(({ details }) => details.length > 0)) {
+        result.bytes += await writer.write(each.batch, recordsOf(each));
+        result.files += 1;
+        written.push(...each.details.map(({ run }) => run));
+      }
+    } finally {
+      await Promise.all(written.map((run) => client.tickets.retire(run, call)));
+    }
+    result.runs += written.length;
+    for (const batch of round) options.onProgress?.(batch);
   }
   return result;
 }
 
-/** Groups the batches that are archived concurrently. */
+/** Groups the batches whose runs are sealed, read and retired together. */
 function* roundsOf(batches: readonly Batch[]): Generator<Batch[]> {
   let round: Batch[] = [];
   for (const batch of batches) {
