@@ -22,7 +22,7 @@ const NODES = 3;
 /** For cluster.yaml: lifts the query rate limit of a caller, which benchmarks would otherwise measure. More limits may be appended. */
 export const UNLIMITED_QUERIES = 'limits:\n  queriesPerSecond: 1000000\n  queriesBurst: 1000000\n';
 
-/** The environment in which `railkv serve` starts no child process, for benchmarks that kill a node or read its memory by its id. */
+/** The environment in which `railkv serve` does not start again with its own flags of V8. */
 export const SINGLE_PROCESS = { UV_THREADPOOL_SIZE: '16' } as const;
 
 export interface Measured extends Driven {
