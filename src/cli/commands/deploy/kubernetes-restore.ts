@@ -13,11 +13,12 @@ const SCRATCH = '/scratch';
 
 export async function restoreRelease(invocation: Invocation): Promise<Result> {
   const { terminal } = invocation;
+  const api = kubernetesOfPod(terminal.env);
   const release = readRelease(terminal.env[RELEASE_VARIABLE]);
   let steps: string[] = [];
   const nodes = await inWorkFolder(SCRATCH, (work) =>
     runRestore({
-      ...{ api: kubernetesOfPod(terminal.env), release, work },
+      ...{ api, release, work },
       pause: (ms) => terminal.pause(ms),
       async writePoint({ from, to, point, skipErasures }, snapshot) {
         const { to: target, ...access } = Object(release.file['backup']);
