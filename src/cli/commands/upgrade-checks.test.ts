@@ -56,6 +56,7 @@ describe('railkv doctor before an upgrade', () => {
   const selling = (fares?: string) => ({
     tickets: { ...sampleTimetable(), lines: async () => [{ line: 'jinghu', name: '', group: 2, fares }] },
   });
+  const addresses = (count) => Array.from({ length: count }, (_, at) => `a:${at + 1}`);
   const noLines = { tickets: { ...sampleTimetable(), lines: async () => [] } };
   const unmatched = { faults: [{ kind: 'fares-unmatched', cause: 'fares.csv:2 matches nothing', next: '' }] };
   const deployed = (name: string) => ({
@@ -63,6 +64,7 @@ describe('railkv doctor before an upgrade', () => {
     apis: { kv: { async *scan() {} } },
   });
   it.each([
+    ['chart-size', { cluster: { services: addresses(33) } }, { cluster: { services: addresses(32) } }],
     ['stop-after-restore', { apis: selling() }, { apis: selling('recorded') }],
     ['contradictory-plans', { apis: selling() }, { apis: noLines }],
     ['present-replays', { apis: selling() }, { apis: noLines }],

@@ -130,6 +130,10 @@ const CHECKS: Record<BreakId, Check> = {
   'former-backups': ({ view }) => backupOf(view) && 'it has a continuous backup',
   // A cluster that exists keeps deploying.
   'deploy-backup': () => undefined,
+  'chart-size': ({ view: { nodes, services } }) =>
+    nodes.length > 24 || services.length > 32
+      ? `it has ${plural(nodes.length, 'node')} and ${plural(services.length, 'service')}, and may run on Kubernetes`
+      : undefined,
   'token-milliseconds': (facts) => {
     if (!usesTls(facts)) return undefined;
     const security = facts.file()?.config.security;

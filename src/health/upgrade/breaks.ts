@@ -125,6 +125,11 @@ export const BREAKS = {
     gain: 'A cluster could go live with nothing to restore. Existing deployments and releases are not affected.',
     step: 'In the file of a new deployment, add `deploy.backup` or `deploy.snapshots`, or set `deploy.noBackup: true`. In the values of a new release, set `backup` or `noBackup`.',
   },
+  'chart-size': {
+    title: 'The Helm chart accepts at most 24 nodes and 32 service pods.',
+    gain: 'The files of each node now list the service processes, so that `railkv status` can check them, and all those files share a Secret of 1 MiB.',
+    step: 'Before the upgrade, shrink a larger release with `nodes.count` and `services.count`.',
+  },
   'token-milliseconds': {
     title: 'A token whose `exp` is in milliseconds is refused.',
     gain: 'Such a token never expired.',
