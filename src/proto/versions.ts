@@ -1,6 +1,6 @@
 /**
  * Every protocol, format and level number of this program, with its history. No such number is defined anywhere else.
- * CONTRIBUTING.md says when to raise each. A number never changes its meaning once it is assigned.
+ * The README of this folder says when to raise each. A number never changes its meaning once it is assigned.
  */
 
 // --- peer protocol ---
