@@ -47,14 +47,15 @@ export function votersCountOf(text: string): number {
   return Number(text);
 }
 
-/** @param done Describes the state after the change, for the text output. */
+/** @param outcome Describes the state after the change, for the text output. */
 export async function runChange(
   invocation: Invocation,
   group: number,
   change: GroupChange,
   values: OptionsOf<typeof changeOptions> & { readonly voters?: string },
-  done: string,
+  outcome: string | ((progress: GroupChangeProgress) => string),
 ): Promise<Result> {
+  const done = typeof outcome === 'string' ? () => outcome : outcome;
   const client = await invocation.client();
   const options = invocation.call;
   const plan = await client.cluster
@@ -63,13 +64,14 @@ export async function runChange(
       if (error instanceof RailkvError && error.reason === 'GROUP_NOT_FOUND') throw unknownGroup(group);
       throw error;
     });
-  if (plan.done) return present(group, plan, `nothing to do: ${done}\n`, false);
+  if (plan.done) return present(group, plan, `nothing to do: ${done(plan)}\n`, false);
   const votes = change.kind !== 'transferLeader' && change.kind !== 'split';
   if (votes) invocation.note(`now:   ${describeVotes(plan.now)}\nafter: ${describeVotes(plan.after)}\n`);
   const wanted = plan.request && effectiveVotes(group, plan.request.wanted);
   if (votes && wanted)
     invocation.note(`wanted: ${describeWanted(wanted)}${KINDS[plan.request?.kind ?? 'other']}\n`);
-  if (values.dryRun === true) return present(group, plan, `would begin: ${plan.doing || done}\n`, false);
+  if (values.dryRun === true)
+    return present(group, plan, `would begin: ${plan.doing || done(plan)}\n`, false);
   const worse = losses(plan.now, plan.after);
   // With --voters, the placement driver continues from the result of this change to the stated number.
   if (values.voters !== undefined && wanted)
@@ -96,7 +98,7 @@ export async function runChange(
   return present(
     group,
     last,
-    `${invocation.colours.green('done')} ${done} (${seconds} s)${recordOf(last)}\n`,
+    `${invocation.colours.green('done')} ${done(last)} (${seconds} s)${recordOf(last)}\n`,
     true,
   );
 }

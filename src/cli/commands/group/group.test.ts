@@ -150,6 +150,13 @@ describe('railkv group split', () => {
     expect((await split('--at', 'jinghu/G50')).cuts).toContainEqual(trainKey('jinghu', 'G50'));
   });
 
+  it.each([false, true])('names the new group, also if the split is already done (%s)', async (done) => {
+    const { stdout } = await runWith(['group', 'split', '2', '--plain-key', 'm'], {
+      cluster: cluster({ done, child: { ...ROUTE, group: 7 } }),
+    });
+    expect(stdout).toContain('group 7 begins at');
+  });
+
   it('accepts a plain key as typed, but not together with line options', async () => {
     expect((await split('--plain-key', 'user/50%')).cuts).toContainEqual(plainKey('user/50%'));
     for (const args of [[''], ['k'.repeat(257)], ['m', '--train', 'G5']])

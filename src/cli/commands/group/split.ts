@@ -1,6 +1,6 @@
 /** `railkv group split`: builds the split key from a line, a train, a date or a plain key, and splits the group there. */
 import type { Command } from '@commander-js/extra-typings';
-import type { RunSummary } from '../../../client/index.js';
+import type { GroupChangeProgress, RunSummary } from '../../../client/index.js';
 import { COMPONENT_BYTES_MAX, isPlainSpace } from '../../../proto/keys.js';
 import {
   type Boundary,
@@ -53,7 +53,8 @@ export function addSplit(parent: Command, cli: Cli) {
     cli.run(command, 'changes', async (invocation) => {
       const number = groupNumber(group);
       const boundary = await boundaryFor(invocation, number, values);
-      const done = `a group begins at ${describeBoundary(boundary)}`;
+      const done = ({ child }: GroupChangeProgress): string =>
+        `${child ? `group ${child.group}` : 'a group'} begins at ${describeBoundary(boundary)}`;
       return runChange(invocation, number, { kind: 'split', key: boundaryKey(boundary) }, values, done);
     }),
   );
