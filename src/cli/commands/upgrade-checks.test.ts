@@ -56,7 +56,7 @@ describe('railkv doctor before an upgrade', () => {
   const selling = (fares?: string) => ({
     tickets: { ...sampleTimetable(), lines: async () => [{ line: 'jinghu', name: '', group: 2, fares }] },
   });
-  const addresses = (count) => Array.from({ length: count }, (_, at) => `a:${at + 1}`);
+  const addresses = (count: number) => Array.from({ length: count }, (_, at) => `a:${at + 1}`);
   const noLines = { tickets: { ...sampleTimetable(), lines: async () => [] } };
   const unmatched = { faults: [{ kind: 'fares-unmatched', cause: 'fares.csv:2 matches nothing', next: '' }] };
   const deployed = (name: string) => ({
