@@ -40,6 +40,7 @@ it('the README and then the tutorial work on one cluster, which loses a node and
   const readme = codeBlocks(sections);
   expect(readme.filter(({ code }) => /^sold .*CNY 553\.00/.test(code))).toHaveLength(2);
   expect(sections).toMatch(/^kill -9 PID$[\s\S]*^npx railkv serve --node n1$/m);
+  expect(sections).toMatch(/^npx railkv serve --join [\s\S]*^npx railkv node decommission n4/m);
   await reader.follow(readme);
 
   const tutorial = codeBlocks(readPage('docs/tutorial.md'));
