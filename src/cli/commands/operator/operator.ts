@@ -17,7 +17,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions, type OptionsOf, parseCount } from '../../options.js';
+import { clusterOptions, type OptionsOf, parseCount, railwayZoneOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { follow, requireDone, watch } from './follow.js';
 import { operatorJson, paintResult } from './format.js';
@@ -48,7 +48,7 @@ function addList(parent: Command, cli: Cli, name: 'list' | 'history') {
     .option('--group <group>', 'only operators of this group')
     .option('--node <node>', 'only operators that involve this node')
     .option('--limit <count>', `maximum number of operators, up to ${LISTED_MAX}`, '100');
-  const command = clusterOptions(own);
+  const command = clusterOptions(railwayZoneOption(own));
   addExamples(command, [`railkv operator ${name}`, `railkv operator ${name} --node n2`]);
   command.action((values) =>
     cli.run(command, 'reads', async (invocation) => {
@@ -165,7 +165,7 @@ function addShow(parent: Command, cli: Cli): void {
     .argument('<operator>', 'operator id (see railkv operator list)')
     .option('--wait', 'wait until it finishes; exit code 1 unless it succeeds');
   addExamples(command, ['railkv operator show 12', 'railkv operator show 12 --wait']);
-  clusterOptions(command).action((text, values) =>
+  clusterOptions(railwayZoneOption(command)).action((text, values) =>
     cli.run(command, 'reads', async (invocation) => {
       const id = operatorNumber(text);
       const client = await invocation.client();
