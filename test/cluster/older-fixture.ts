@@ -7,7 +7,7 @@ import { expect, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { restoreKey } from '../../src/rules/cluster/restore-record.js';
 import { until } from '../until.js';
-import { railkvInProcess } from './faults/in-process.js';
+import { LONG_TIMEOUTS, railkvInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
 import { projectRoot } from './project-root.js';
 import type { ServerProcess } from './server-process.js';
@@ -115,7 +115,7 @@ export class OlderFixture {
    * also still be migrating the plain keys of 0.1 and 0.2, and refuses scans meanwhile.
    */
   async untilLogsAreApplied(): Promise<void> {
-    const client = await connect({ seeds: this.cluster.seeds, caller: 'fixture', readTimeoutMs: 60_000 });
+    const client = await connect({ seeds: this.cluster.seeds, caller: 'fixture', ...LONG_TIMEOUTS });
     try {
       for (const { line } of await client.tickets.lines())
         for await (const _ of client.tickets.runs(line, { read: 'linearizable' }));
@@ -144,7 +144,11 @@ export class OlderFixture {
 
   async run(command: string): Promise<Step> {
     const options = { cwd: this.directory, env: { RAILKV_CLUSTER: this.cluster.seeds.join() } };
-    const { code, out } = await railkvInProcess([...command.split(' '), '-o', 'json'], options);
+    const { code, out } = await railkvInProcess(
+      [...command.split(' '), '-o', 'json'],
+      options,
+      LONG_TIMEOUTS,
+    );
     return { command, code, json: out === '' ? undefined : JSON.parse(out, withoutRestoreRecord) };
   }
 

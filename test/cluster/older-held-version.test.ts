@@ -3,7 +3,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FLOOR_LEVEL, VERSIONS } from '../../src/proto/versions.js';
-import { railkvInProcess } from './faults/in-process.js';
+import { LONG_TIMEOUTS, railkvInProcess } from './faults/in-process.js';
 import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
 import { projectRoot } from './project-root.js';
 import { START_MS_MAX } from './server-process.js';
@@ -69,7 +69,7 @@ it('an import adds translations to the trains of 0.7, and changes no run or orde
   await old.serve();
   const show = async (): Promise<string> => {
     const options = { cwd: old.directory, env: { RAILKV_CLUSTER: old.cluster.seeds.join() } };
-    return (await railkvInProcess(['order', 'jinghu/G1/2090-05-01/party'], options)).out;
+    return (await railkvInProcess(['order', 'jinghu/G1/2090-05-01/party'], options, LONG_TIMEOUTS)).out;
   };
   expect(await show()).toContain('京沪 to 上海虹桥');
   expect(

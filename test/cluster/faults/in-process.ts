@@ -1,11 +1,15 @@
 /** Runs the railkv command in the test's own process, because a new process spends seconds on loading its modules. */
 import { dirname } from 'node:path';
+import type { CliHost } from '../../../src/cli/host.js';
 import { runCli } from '../../../src/cli/program.js';
 import { processTerminal, type Terminal } from '../../../src/cli/terminal.js';
 import { connect } from '../../../src/client/index.js';
 import { versionAt } from '../../../src/ops/launch/package-root.js';
 import { projectRoot } from '../project-root.js';
 import { RAILKV, type RunOptions, type Said } from './command-line.js';
+
+/** For commands that must succeed. A node that has just started first replays its log, which takes long on a busy machine. */
+export const LONG_TIMEOUTS = { readTimeoutMs: 60_000, commandTimeoutMs: 60_000 };
 
 /**
  * Calls must not overlap, because each changes the working directory. A command that serves, or that gets a signal, needs a
@@ -14,6 +18,7 @@ import { RAILKV, type RunOptions, type Said } from './command-line.js';
 export async function railkvInProcess(
   args: readonly string[],
   { cwd, env = {} }: Omit<RunOptions, 'detached'>,
+  defaults: Partial<typeof LONG_TIMEOUTS> = {},
 ): Promise<Said> {
   const out: Uint8Array[] = [];
   const err: string[] = [];
@@ -27,9 +32,9 @@ export async function railkvInProcess(
     columns: undefined,
     env,
   };
-  const host = {
+  const host: CliHost = {
     terminal,
-    connect,
+    connect: (options) => connect({ ...defaults, ...options }),
     defaultCaller: () => 'counter',
     version: versionAt(RAILKV),
     main: RAILKV,

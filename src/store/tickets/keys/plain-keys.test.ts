@@ -89,6 +89,20 @@ describe('the migration of plain keys', () => {
     ]);
   });
 
+  it('loads the small buckets of a step together, so that a replay does not wait for the disk once for each', () => {
+    const replica = new Replica();
+    send(replica, LEDGER_ENTRY_FORMAT, [put('a', '1')]);
+    replica.restart();
+    const entry = replica.machine.migrationEntry(T0, 10);
+    const rounds: number[] = [];
+    replica.load(() => {
+      const missing = replica.machine.missing(entry);
+      rounds.push(missing.length);
+      return missing;
+    });
+    expect(rounds.slice(-8)).toEqual([expect.any(Number), 1, 2, 4, 8, 16, 32, 0]);
+  });
+
   it('is not needed in a new group, which loads no hash bucket after its first entry', () => {
     const replica = new Replica();
     replica.one(T0, put('a', '1'));

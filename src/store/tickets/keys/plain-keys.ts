@@ -242,15 +242,21 @@ export class PlainKeys {
     this.#isRowDirty = true;
   }
 
-  /** The hash buckets that the next migration step needs. The list depends on their row counts, so call it again after each load. */
+  /**
+   * The hash buckets that the next migration step needs. The list depends on their row counts, so call it again after each load. It
+   * names as many buckets that are not loaded as it has loaded ones, so that small buckets take few loads and large ones little memory.
+   */
   bucketsOfNextStep(): BucketId[] {
     const first = this.#nextBucket ?? 0;
     const end = Math.min(PLAIN_BUCKETS, first + MIGRATION_BUCKETS_MAX);
     const wanted: BucketId[] = [];
+    let unloaded = 0;
     for (let number = first, rows = 0; number < end && rows < MIGRATION_ROWS_MAX; number += 1) {
       const bucket = plainBucketOf(number);
       wanted.push(bucket);
-      rows += this.#buckets.get(bucket)?.decoded.rowCount ?? MIGRATION_ROWS_MAX;
+      const loaded = this.#buckets.get(bucket);
+      if (loaded !== undefined) rows += loaded.decoded.rowCount;
+      else if (2 * ++unloaded >= wanted.length) break;
     }
     return wanted;
   }
