@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { projectRoot } from '../cluster/project-root.js';
+import { PARTS } from '../kubernetes/parts.js';
 import { historyOf, runJobs } from './campaign.js';
 import { type Job, jobsFor, jobsOf } from './jobs.js';
 import { Records } from './records.js';
@@ -127,4 +128,9 @@ it('has a job for every long test', () => {
   );
   expect(files.length).toBeGreaterThan(50);
   expect(files.filter((file) => !filters.some((filter) => file.startsWith(filter)))).toEqual([]);
+});
+
+it('has a job for every part of the Kubernetes test', () => {
+  const names = jobsOf('1234567', {}).flatMap(({ name }) => /^kubernetes\/(.*)/.exec(name)?.[1] ?? []);
+  expect(names).toEqual(Object.keys(PARTS));
 });

@@ -2,6 +2,7 @@
 import { shellWord } from '../../src/text/shell-word.js';
 import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js';
 import { missingForGoAndJava } from '../history/go-java-requirements.js';
+import { PARTS as KUBERNETES_PARTS } from '../kubernetes/parts.js';
 import { OPERATIONS } from '../rig/scenes/all.js';
 
 export interface Job {
@@ -209,18 +210,13 @@ export function jobsOf(commit: string, options: JobOptions): Job[] {
       ['deploy/', 'compose', '.dockerignore', 'docs/containers', 'test/containers/', 'test/hosts/'],
       lacking(missingForContainers(baseImage)),
     ),
-    ...['sale', 'growth', 'volumes', 'recovery', 'rollback', 'machine', 'jobs', 'nine', 'previous'].map(
-      (part) =>
-        job(
-          `kubernetes/${part}`,
-          `node dist/test/kubernetes/main.js ${part} ${part === 'previous' ? `--previous-chart ${olderPath}/deploy/chart ` : ''}--context ${shellWord(context ?? '')} ${image ? `--image ${shellWord(image)}` : ''}`,
-          ['deploy/', ...src('ops/deploy/', 'ops/launch/'), 'test/kubernetes/'],
-          context === undefined
-            ? lacking('--context')
-            : part === 'previous'
-              ? needsOlder
-              : lacking(undefined),
-        ),
+    ...Object.keys(KUBERNETES_PARTS).map((part) =>
+      job(
+        `kubernetes/${part}`,
+        `node dist/test/kubernetes/main.js ${part} ${part === 'previous' ? `--previous-chart ${olderPath}/deploy/chart ` : ''}--context ${shellWord(context ?? '')} ${image ? `--image ${shellWord(image)}` : ''}`,
+        ['deploy/', ...src('ops/deploy/', 'ops/launch/'), 'test/kubernetes/'],
+        context === undefined ? lacking('--context') : part === 'previous' ? needsOlder : lacking(undefined),
+      ),
     ),
     job('history/keys', HISTORY, [...CONSENSUS, ...src('store/tickets/keys/'), 'test/history/']),
     job('history/stale-control', `${HISTORY} --stale-read --operations 5000`, ['test/history/'], {
