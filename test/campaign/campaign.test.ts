@@ -1,12 +1,14 @@
 /** Runs the campaign's command with small jobs in a repository of its own. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { projectRoot } from '../cluster/project-root.js';
 import { PARTS } from '../kubernetes/parts.js';
-import { historyOf, runJobs } from './campaign.js';
+import { readPage } from '../markdown.js';
+import { projectFiles } from '../project-files.js';
+import { codeCommitOf, historyOf, runJobs } from './campaign.js';
 import { type Job, jobsFor, jobsOf } from './jobs.js';
 import { Records } from './records.js';
 import { rowsOf } from './table.js';
@@ -18,6 +20,15 @@ const commit = () =>
   git(
     '-c user.name=test -c user.email=test@example.invalid -c commit.gpgsign=false commit -q --allow-empty -m change',
   );
+
+function change(...paths: string[]): void {
+  for (const path of paths) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    appendFileSync(join(root, path), 'a line\n');
+  }
+  git('add .');
+  commit();
+}
 
 beforeEach(() => {
   root = join(mkdtempSync(join(tmpdir(), 'railkv-campaign-')), 'checkout');
@@ -37,7 +48,7 @@ const records = () => new Records(join(root, '../records'));
 
 async function resultsOf(jobs: Job[], limitMs = 600_000): Promise<string[]> {
   const history = historyOf(root, 'HEAD');
-  await runJobs({ root, commit: history[0]!, records: records(), limitMs, progress: () => {} }, jobs);
+  await runJobs({ root, commit: history.commit, records: records(), limitMs, progress: () => {} }, jobs);
   return rowsOf(jobs, records(), history).map(({ result, last }) => last?.failure ?? result);
 }
 
@@ -51,14 +62,76 @@ it('continues after an interruption, and shows earlier failures and the results 
 
   const jobs = { first, second: 'true', third: 'true' };
   const continued = campaign(jobs);
-  expect(continued.stdout).toMatch(/second +passed .* earlier failures on the same commit: 1\n/);
+  expect(continued.stdout).toMatch(/second +passed .* earlier failures on the same code: 1\n/);
   expect(continued.status).toBe(0);
 
-  commit();
+  change('src/a.ts');
   const later = campaign(jobs, '--status');
   expect(later.stdout).toMatch(/first +not run +\d+ +passed on [0-9a-f]{8}\n/);
   expect([later.status, campaign(jobs, '--accept-earlier').status]).toEqual([1, 0]);
   expect(readFileSync(join(root, '../count'), 'utf8')).toBe('ran\n');
+});
+
+it('keeps passes and failures after a change to documents alone', () => {
+  const jobs = { good: 'echo ran >> ../count', flaky: 'test -e ../mended' };
+  campaign(jobs);
+  change('README.md', 'docs/für später.md', 'docs/images/shop.webp', 'src/raft/README.md');
+  expect(campaign(jobs, '--status').stdout).toMatch(/good +passed +\d+ +ran on [0-9a-f]{8}.*flaky +failed/s);
+
+  writeFileSync(join(root, '../mended'), '');
+  const { stdout, status } = campaign(jobs);
+  expect(stdout).toMatch(/flaky +passed .* earlier failures on the same code: 1\n/);
+  expect([status, readFileSync(join(root, '../count'), 'utf8')]).toEqual([0, 'ran\n']);
+});
+
+it.each([
+  [['docs/other.md'], ['passed', 'passed']],
+  [['docs/deploy.md'], ['not run', 'passed']],
+  [['docs/openapi.json'], ['not run', 'not run']],
+  [
+    ['src/a.ts', 'docs/other.md'],
+    ['not run', 'not run'],
+  ],
+])('after commits of %j, a job that runs docs/deploy.md and another job are %j', async (paths, results) => {
+  const jobs = [
+    { name: 'reader', command: 'true', pages: ['docs/deploy.md'] },
+    { name: 'other', command: 'true' },
+  ];
+  await resultsOf(jobs);
+  for (const path of paths) change(path);
+  expect(rowsOf(jobs, records(), historyOf(root, 'HEAD')).map(({ result }) => result)).toEqual(results);
+});
+
+it('draws new seeds only after a change of code', () => {
+  const commands = () =>
+    jobsOf(codeCommitOf(root, historyOf(root, 'HEAD')), {}).map(({ command }) => command);
+  change('src/a.ts');
+  const before = commands();
+  change('README.md', 'docs/deploy.md', 'docs/images/shop.webp', 'src/raft/README.md');
+  expect(commands()).toEqual(before);
+  change('docs/openapi.json');
+  expect(commands()).not.toEqual(before);
+});
+
+it.each([
+  ['tests/node', /^test\/(node|security)\//],
+  ['tests/cluster', /^test\/(cluster\/|portability)|^examples\//],
+  ['tests/web', /^test\/web\//],
+  ['tests/bench', /^bench\//],
+  ['sim/nodes', /^test\/sim\/(?!.*\.test\.ts)/],
+  ['fuzz', /^test\/fuzz\//],
+  ['demo/storm', /^test\/rig\//],
+  ['hosts', /^test\/hosts\//],
+  ['containers', /^test\/containers\//],
+  ['kubernetes/sale', /^test\/kubernetes\//],
+  ['python-failover', /^test\/(history\/|cluster\/grpc-examples)/],
+])('lists every page that the source of %s names as a path', (name, folder) => {
+  const named = projectFiles()
+    .filter((path) => path.endsWith('.ts') && folder.test(path))
+    .flatMap((path) => readPage(path).match(/(?<='(\.\.\/)*)(docs\/[\w/-]+|[A-Z]+)\.md(?=')/g) ?? []);
+  const { pages = [] } = jobsOf('1234567', {}).find((job) => `${job.name}/`.startsWith(`${name}/`))!;
+  expect(named.filter((page) => !pages.includes(page))).toEqual([]);
+  expect(projectFiles()).toEqual(expect.arrayContaining([...pages]));
 });
 
 it('repeats a job that has passed if its command has changed, with records inside the checkout', () => {
@@ -98,7 +171,7 @@ it('fails a job that hangs, and does not run one that lacks an option', async ()
 
 it('records no result if the checkout changes during a job', async () => {
   await expect(resultsOf([{ name: 'edits', command: 'touch new.ts' }])).rejects.toThrow(/differs.*new\.ts/s);
-  expect(records().read(historyOf(root, 'HEAD'))).toEqual([]);
+  expect(records().read(historyOf(root, 'HEAD').commits)).toEqual([]);
 });
 
 it('does not start beside another campaign', async () => {
@@ -112,7 +185,8 @@ it('selects the jobs that concern the changed folders', () => {
   const namesFor = (file: string): string[] => jobsFor(jobs, [file]).map(({ name }) => name);
   expect(namesFor('src/raft/step.ts')).toEqual(expect.arrayContaining(['sim/core', 'demo/power-cut']));
   expect(namesFor('src/raft/step.ts')).not.toContain('tests/web');
-  expect(namesFor('docs/deploy.md')).toEqual(['tests/cluster', 'hosts']);
+  expect(namesFor('docs/deploy.md')).toEqual(['fuzz', 'hosts']);
+  expect(namesFor('src/raft/README.md')).toEqual([]);
   const folders = readdirSync(join(projectRoot, 'src')).map((folder) => `src/${folder}/`);
   const paths = jobs.filter(({ name }) => name !== 'sim/planted').flatMap((job) => job.paths ?? []);
   expect(folders.filter((folder) => !paths.some((path) => path.startsWith(folder)))).toEqual([]);

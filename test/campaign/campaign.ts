@@ -4,9 +4,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Ending, runLogged } from '../cluster/logged-run.js';
 import { CampaignError } from './campaign-error.js';
+import { DOCUMENT_PATHSPECS } from './documents.js';
 import type { Job } from './jobs.js';
 import type { Records } from './records.js';
-import { shortHash } from './table.js';
+import { type History, shortHash } from './table.js';
 
 export interface Campaign {
   readonly root: string;
@@ -26,14 +27,31 @@ function git(root: string, ...args: string[]): string {
   return stdout.trimEnd();
 }
 
-/** Returns a commit and its ancestors, the nearest first. */
-export const historyOf = (root: string, revision: string): string[] =>
-  git(root, 'rev-list', '--topo-order', '--end-of-options', revision, '--').split('\n');
+const pathsIn = (output: string): string[] => output.split('\0').filter((path) => path !== '');
+
+const diff = (root: string, ...commits: string[]): string[] =>
+  pathsIn(git(root, 'diff', '-z', '--name-only', '--no-renames', '--end-of-options', ...commits, '--'));
+
+export function historyOf(root: string, revision: string): History {
+  const commits = git(root, 'rev-list', '--topo-order', '--end-of-options', revision, '--').split('\n');
+  const commit = commits[0]!;
+  const changes = new Map<string, string[]>();
+  return {
+    commit,
+    commits,
+    changedSince: (ancestor) => changes.getOrInsertComputed(ancestor, () => diff(root, ancestor, commit)),
+  };
+}
+
+/** Returns the last commit up to this one that changed more than documents, or the first commit if none did. */
+export const codeCommitOf = (root: string, { commit, commits }: History): string =>
+  git(root, 'rev-list', '-1', commit, '--', ...DOCUMENT_PATHSPECS.map((each) => `:(exclude)${each}`)) ||
+  commits.at(-1)!;
 
 /** Lists the files of the checkout that differ from a commit. */
 export const changedFiles = (root: string, commit: string): string[] => [
-  ...git(root, 'diff', '--name-only', '--no-renames', '--end-of-options', commit, '--').split('\n'),
-  ...git(root, 'ls-files', '--others', '--exclude-standard').split('\n'),
+  ...diff(root, commit),
+  ...pathsIn(git(root, 'ls-files', '-z', '--others', '--exclude-standard')),
 ];
 
 function checkUnchanged({ root, commit }: Campaign): void {

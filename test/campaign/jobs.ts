@@ -4,13 +4,16 @@ import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js'
 import { missingForGoAndJava } from '../history/go-java-requirements.js';
 import { PARTS as KUBERNETES_PARTS } from '../kubernetes/parts.js';
 import { OPERATIONS } from '../rig/scenes/all.js';
+import { isDocument } from './documents.js';
 
 export interface Job {
   readonly name: string;
   /** A bash command, which runs in the root of the checkout. */
   readonly command: string;
-  /** `--changed` selects the job if the path of a changed file begins with one of these. Absent: always. */
+  /** `--changed` selects the job if the path of changed code begins with one of these. Absent: always. */
   readonly paths?: readonly string[];
+  /** The documents that the job reads or runs. A change to one selects the job, and voids its result. */
+  readonly pages?: readonly string[];
   /** A control run passes only if it exits with 1 and prints this, because a crash would prove nothing about the checker. */
   readonly mustReport?: RegExp;
   /** The option or program without which the job cannot run, if that is missing. */
@@ -60,15 +63,21 @@ const DEPLOYMENT = [
   'package',
   'scripts/',
 ];
+const PARSERS = [
+  ...src('text/', 'railway/timetable/', 'railway/fares/', 'railway/web/identity/', 'ops/config/'),
+  ...src('store/log/', 'store/snapshot/', 'store/level/', 'edge/identity/', 'env/', 'rules/orders/barcode'),
+  'test/fuzz/',
+];
 const RIG = ['test/rig/', 'test/cluster/', 'test/eventually'];
 const FORMATS = [...src('proto/versions', 'store/', 'shard/'), 'proto/'];
-const GRPC = [
-  ...src('server/typed/', 'server/grpc/'),
-  'proto/',
-  'examples/grpc/',
-  'docs/grpc',
-  'test/history/',
-];
+const GRPC = [...src('server/typed/', 'server/grpc/'), 'proto/', 'examples/grpc/', 'test/history/'];
+
+const docs = (...names: string[]): string[] => names.map((name) => `docs/${name}.md`);
+
+/** Tests and simulations fail if the SDK throws a reason that its reference does not list. */
+const LISTED_REASONS = docs('reference/sdk');
+/** The table of regressions decides which tests are long. */
+const TEST_PAGES = [...LISTED_REASONS, 'test/sim/regressions.md'];
 
 /** The simulations with their minutes, 44 in all. The general one is two jobs, so that an interruption loses little. */
 const SIMULATIONS: readonly (readonly [
@@ -110,7 +119,12 @@ const DEMOS: readonly (readonly [name: string, args: string, paths: readonly str
 ];
 
 /** The long tests, in jobs that together have all of them. */
-const LONG_TESTS: readonly (readonly [name: string, filters: string, paths: readonly string[]])[] = [
+const LONG_TESTS: readonly (readonly [
+  name: string,
+  filters: string,
+  paths: readonly string[],
+  pages?: readonly string[],
+])[] = [
   [
     'node',
     'test/node/ test/sim/ test/security/ src/',
@@ -121,15 +135,14 @@ const LONG_TESTS: readonly (readonly [name: string, filters: string, paths: read
     'test/cluster/ test/campaign/ test/portability examples/',
     [
       ...src('cli/', 'ops/', 'client/', 'server/main/'),
-      'docs/',
-      'README',
       'scripts/',
       'test/rig/cluster/',
       'package',
       'examples/',
     ],
+    ['README.md', ...docs('tutorial', 'client', 'grpc', 'security')],
   ],
-  ['web', 'test/web/', WEB],
+  ['web', 'test/web/', [...WEB, 'docs/openapi'], docs('http', 'keys', 'metrics')],
   ['bench', 'bench/', []],
 ];
 
@@ -137,54 +150,49 @@ function job(name: string, command: string, paths: readonly string[], more: Part
   return { name, command: command.trim(), paths, ...more };
 }
 
+const simulation = (name: string, command: string, paths: readonly string[]): Job =>
+  job(`sim/${name}`, command, [...paths, 'test/sim/'], { pages: LISTED_REASONS });
+
 const lacking = (what: string | undefined): Partial<Job> => (what === undefined ? {} : { lacks: what });
 
-/** The seeds follow from the commit, so that each commit gets new ones and a repeated job gets the same. */
-export function jobsOf(commit: string, options: JobOptions): Job[] {
+/** @param codeCommit The last commit that changed code. The seeds follow from it, so that new code gets new seeds, and a repeated job the same. */
+export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
   const { older, plantedSince, baseImage = BASE_IMAGE, context, image } = options;
-  const first = Number.parseInt(commit.slice(0, 7), 16);
+  const first = Number.parseInt(codeCommit.slice(0, 7), 16);
   const needsOlder = lacking(older === undefined ? '--older' : undefined);
   const olderPath = shellWord(older ?? '');
   const scene = (name: string, args: string, paths: readonly string[], more?: Partial<Job>): Job =>
     job(name, `${DEMO} ${args}`, [...paths, ...RIG], more);
   return [
-    ...LONG_TESTS.map(([name, filters, paths]) =>
-      job(`tests/${name}`, `${VITEST} --project long ${filters}`, [
-        ...paths,
-        'vitest.config',
-        'tsconfig',
-        ...filters.split(' ').filter((each) => each !== 'src/'),
-      ]),
-    ),
-    job('tests/tagged', `${VITEST} --project slow --tags-filter campaign`, [...WEB, 'test/web/']),
-    ...SIMULATIONS.map(([name, flag, minutes, paths], at) =>
-      job(`sim/${name}`, `${SIM} ${flag} --keep-going --first ${first + 100_000 * at} --minutes ${minutes}`, [
-        ...paths,
-        'test/sim/',
-      ]),
-    ),
-    job('fuzz', `node dist/test/fuzz/main.js --first ${first} --minutes 20`, [
-      ...src('text/', 'railway/timetable/', 'railway/fares/', 'railway/web/identity/', 'ops/config/'),
-      ...src(
-        'store/log/',
-        'store/snapshot/',
-        'store/level/',
-        'edge/identity/',
-        'env/',
-        'rules/orders/barcode',
+    ...LONG_TESTS.map(([name, filters, paths, pages = []]) =>
+      job(
+        `tests/${name}`,
+        `${VITEST} --project long ${filters}`,
+        [...paths, 'vitest.config', 'tsconfig', ...filters.split(' ').filter((each) => each !== 'src/')],
+        { pages: [...TEST_PAGES, ...pages] },
       ),
-      'test/fuzz/',
-    ]),
-    job('sim/target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/')),
-    job('sim/years', `node dist/test/sim/years/main.js ${first}`, [
+    ),
+    job('tests/tagged', `${VITEST} --project slow --tags-filter campaign`, [...WEB, 'test/web/'], {
+      pages: TEST_PAGES,
+    }),
+    ...SIMULATIONS.map(([name, flag, minutes, paths], at) =>
+      simulation(
+        name,
+        `${SIM} ${flag} --keep-going --first ${first + 100_000 * at} --minutes ${minutes}`,
+        paths,
+      ),
+    ),
+    job('fuzz', `node dist/test/fuzz/main.js --first ${first} --minutes 20`, PARSERS, {
+      pages: docs('deploy'),
+    }),
+    simulation('target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/')),
+    simulation('years', `node dist/test/sim/years/main.js ${first}`, [
       ...STORAGE,
       ...MONEY,
       'src/ops/backup/',
-      'test/sim/',
     ]),
-    job('sim/planted', `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`, [
+    simulation('planted', `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`, [
       'src/',
-      'test/sim/',
     ]),
     ...OPERATIONS.map(({ name }) =>
       scene(`operations/${name}`, name, /recover|snapshot/.test(name) ? RECOVERY : PLACEMENT),
@@ -201,14 +209,14 @@ export function jobsOf(commit: string, options: JobOptions): Job[] {
     job(
       'hosts',
       `node dist/test/hosts/main.js --older ${olderPath}`,
-      [...DEPLOYMENT, 'docs/deploy', 'test/hosts/', ...RIG],
-      needsOlder,
+      [...DEPLOYMENT, 'test/hosts/', ...RIG],
+      { ...needsOlder, pages: docs('deploy') },
     ),
     job(
       'containers',
       `node dist/test/containers/main.js --base-image ${shellWord(baseImage)}`,
-      ['deploy/', 'compose', '.dockerignore', 'docs/containers', 'test/containers/', 'test/hosts/'],
-      lacking(missingForContainers(baseImage)),
+      ['deploy/', 'compose', '.dockerignore', 'test/containers/', 'test/hosts/'],
+      { ...lacking(missingForContainers(baseImage)), pages: docs('containers') },
     ),
     ...Object.keys(KUBERNETES_PARTS).map((part) =>
       job(
@@ -222,13 +230,11 @@ export function jobsOf(commit: string, options: JobOptions): Job[] {
     job('history/stale-control', `${HISTORY} --stale-read --operations 5000`, ['test/history/'], {
       mustReport: /keys are not linearizable/,
     }),
-    job('python-failover', 'node dist/test/history/python-failover.js', GRPC),
-    job(
-      'go-java-failover',
-      'node dist/test/history/go-java-failover.js',
-      GRPC,
-      lacking(missingForGoAndJava()),
-    ),
+    job('python-failover', 'node dist/test/history/python-failover.js', GRPC, { pages: docs('grpc') }),
+    job('go-java-failover', 'node dist/test/history/go-java-failover.js', GRPC, {
+      ...lacking(missingForGoAndJava()),
+      pages: docs('grpc'),
+    }),
   ];
 }
 
@@ -259,4 +265,14 @@ export function benchmarksOf({ older, feed, from }: JobOptions): Job[] {
 
 /** Returns the jobs that a change of these files concerns. */
 export const jobsFor = (jobs: readonly Job[], files: readonly string[]): Job[] =>
-  jobs.filter(({ paths }) => paths?.some((path) => files.some((file) => file.startsWith(path))) ?? true);
+  jobs.filter(
+    ({ paths, pages = [] }) =>
+      paths === undefined ||
+      files.some((file) =>
+        isDocument(file) ? pages.includes(file) : paths.some((path) => file.startsWith(path)),
+      ),
+  );
+
+/** Returns whether a change of these files voids the job's result. Any change of code does, whichever folder has it. */
+export const isVoidedBy = ({ pages = [] }: Job, files: readonly string[]): boolean =>
+  files.some((file) => !isDocument(file) || pages.includes(file));

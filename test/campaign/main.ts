@@ -5,7 +5,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { developmentCommand, positive } from '../command-line.js';
-import { changedFiles, historyOf, runJobs } from './campaign.js';
+import { changedFiles, codeCommitOf, historyOf, runJobs } from './campaign.js';
 import { CampaignError } from './campaign-error.js';
 import { benchmarksOf, type Job, type JobOptions, jobsFor, jobsOf } from './jobs.js';
 import { Records } from './records.js';
@@ -49,7 +49,7 @@ function extraJobs(path: string): Job[] {
 
 const program = developmentCommand('npm run campaign --')
   .description(
-    'Run the long checks of a release one at a time, and record each result with the commit. Jobs that have passed on this commit are skipped, so the same command continues after an interruption.',
+    'Run the long checks of a release one at a time, and record each result with the commit. Jobs that have passed on this commit are skipped, so the same command continues after an interruption. A change to a document voids only the results of the jobs that read it.',
   )
   .argument('[jobs...]', 'jobs or groups of jobs, such as demo/storm or sim, in this order (default: all)')
   .addOption(
@@ -82,7 +82,7 @@ const program = developmentCommand('npm run campaign --')
   .option('--again', 'also repeat the jobs that have passed')
   .option(
     '--accept-earlier',
-    'count a pass on an ancestor of the commit, after a change that cannot affect it',
+    'also count a pass on earlier code, to finish a first round of the jobs after a fix',
   )
   .option('--extra <file>', 'your own jobs, as YAML that maps names to bash commands', extraJobs)
   .option('--records <folder>', 'the folder of results and logs', '.campaign')
@@ -121,9 +121,11 @@ async function main(): Promise<number> {
   if (flags.minutes > MINUTES_MAX) throw new CampaignError(`--minutes can be at most ${MINUTES_MAX}`);
   const root = process.cwd();
   const history = historyOf(root, flags.status ?? 'HEAD');
-  const commit = history[0]!;
+  const { commit } = history;
   const plantedSince = flags.allPlanted ? undefined : (flags.changed ?? flags.since);
-  const own = flags.benchmarks ? benchmarksOf(flags) : jobsOf(commit, { ...flags, plantedSince });
+  const own = flags.benchmarks
+    ? benchmarksOf(flags)
+    : jobsOf(codeCommitOf(root, history), { ...flags, plantedSince });
   const all = [...own, ...(flags.extra ?? [])];
   const named =
     program.args.length === 0 ? all : [...new Set(program.args.flatMap((name) => select(all, name)))];

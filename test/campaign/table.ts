@@ -1,25 +1,36 @@
 /** Shows for each job what has run on a commit, or else on its nearest ancestor. */
-import type { Job } from './jobs.js';
+import { isVoidedBy, type Job } from './jobs.js';
 import type { Attempt, Records } from './records.js';
+
+export interface History {
+  readonly commit: string;
+  /** The commit and its ancestors, the nearest first. */
+  readonly commits: readonly string[];
+  /** Lists the files that differ between an ancestor and the commit. */
+  readonly changedSince: (ancestor: string) => readonly string[];
+}
 
 export interface Row {
   readonly job: string;
-  /** The result on the commit itself. */
+  /** The result on the commit, or on an ancestor that differs from it only in documents that the job does not read. */
   readonly result: 'passed' | 'failed' | 'not run';
   /** The last attempt on the commit, or else on its nearest ancestor that has one. */
   readonly last?: Attempt & { readonly log: string; readonly earlierFailures: number };
 }
 
-/** @param history The commit, followed by its ancestors. */
-export function rowsOf(jobs: readonly Job[], records: Records, history: readonly string[]): Row[] {
-  const attempts = records.read(history);
-  return jobs.map(({ name }): Row => {
-    const [last, ...earlier] = attempts.filter(({ job }) => job === name);
+export function rowsOf(jobs: readonly Job[], records: Records, history: History): Row[] {
+  const attempts = records.read(history.commits);
+  return jobs.map((job): Row => {
+    const { name } = job;
+    const [last, ...earlier] = attempts.filter((attempt) => attempt.job === name);
     if (last === undefined) return { job: name, result: 'not run' };
-    const earlierFailures = earlier.filter(({ commit, failure }) => commit === last.commit && failure).length;
+    const counts = ({ commit }: Attempt): boolean => !isVoidedBy(job, history.changedSince(commit));
+    const earlierFailures = earlier.filter(
+      (each) => each.failure && (each.commit === last.commit || counts(each)),
+    ).length;
     return {
       job: name,
-      result: last.commit !== history[0] ? 'not run' : last.failure ? 'failed' : 'passed',
+      result: !counts(last) ? 'not run' : last.failure ? 'failed' : 'passed',
       last: { ...last, log: records.logOf(last), earlierFailures },
     };
   });
@@ -27,11 +38,12 @@ export function rowsOf(jobs: readonly Job[], records: Records, history: readonly
 
 export const shortHash = (commit: string): string => commit.slice(0, 8);
 
-function remarksOf({ result, last }: Row): string {
+function remarksOf({ result, last }: Row, commit: string): string {
   if (last === undefined) return '';
   return [
     result === 'not run' && `${last.failure ? 'failed' : 'passed'} on ${shortHash(last.commit)}`,
-    last.earlierFailures > 0 && `earlier failures on the same commit: ${last.earlierFailures}`,
+    result !== 'not run' && last.commit !== commit && `ran on ${shortHash(last.commit)}, with the same code`,
+    last.earlierFailures > 0 && `earlier failures on the same code: ${last.earlierFailures}`,
     last.failure && `${last.failure}: ${last.log}`,
   ]
     .filter(Boolean)
@@ -48,7 +60,7 @@ export function renderTable(rows: readonly Row[], commit: string): string {
   const minutes = Math.round(rows.reduce((sum, { last }) => sum + (last?.seconds ?? 0), 0) / 60);
   return [
     line('JOB', 'RESULT', 'SECONDS', 'REMARKS'),
-    ...rows.map((row) => line(row.job, row.result, String(row.last?.seconds ?? ''), remarksOf(row))),
+    ...rows.map((row) => line(row.job, row.result, String(row.last?.seconds ?? ''), remarksOf(row, commit))),
     `\non ${shortHash(commit)}: ${totals.join(', ')}; the recorded durations add up to ${minutes} minutes`,
   ].join('\n');
 }
