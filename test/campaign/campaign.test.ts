@@ -8,6 +8,8 @@ import { projectRoot } from '../cluster/project-root.js';
 import { PARTS } from '../kubernetes/parts.js';
 import { readPage } from '../markdown.js';
 import { projectFiles } from '../project-files.js';
+import { ALIASES, SCENES } from '../rig/scenes/all.js';
+import { MEASUREMENTS } from '../rig/scenes/measure.js';
 import { codeCommitOf, historyOf, runJobs } from './campaign.js';
 import { type Job, jobsFor, jobsOf } from './jobs.js';
 import { Records } from './records.js';
@@ -183,7 +185,7 @@ it('does not start beside another campaign', async () => {
 it('selects the jobs that concern the changed folders', () => {
   const jobs = jobsOf('1234567', {});
   const namesFor = (file: string): string[] => jobsFor(jobs, [file]).map(({ name }) => name);
-  expect(namesFor('src/raft/step.ts')).toEqual(expect.arrayContaining(['sim/core', 'demo/power-cut']));
+  expect(namesFor('src/raft/step.ts')).toEqual(expect.arrayContaining(['sim/core', 'demo/five-nodes']));
   expect(namesFor('src/raft/step.ts')).not.toContain('tests/web');
   expect(namesFor('docs/deploy.md')).toEqual(['fuzz', 'hosts']);
   expect(namesFor('src/raft/README.md')).toEqual([]);
@@ -202,6 +204,20 @@ it('has a job for every long test', () => {
   );
   expect(files.length).toBeGreaterThan(50);
   expect(files.filter((file) => !filters.some((filter) => file.startsWith(filter)))).toEqual([]);
+});
+
+it('plays every scene that CI does not play, except for those that need an older release or only measure', () => {
+  const words = [
+    ...jobsOf('1234567', {}).flatMap(
+      ({ command }) => /rig\/main\.js (.*)/.exec(command)?.[1]?.split(' ') ?? [],
+    ),
+    ...(readPage('test/rig/scenes.test.ts').match(/(?<=['`])[a-z-]+/g) ?? []),
+  ];
+  const played = words.flatMap((word) => ALIASES[word] ?? word);
+  // The scene power-cut has the steps of kill-all.
+  const excused = ['kill-all', 'one-stop', 'rough-stop', ...MEASUREMENTS.map(({ name }) => name)];
+  const names = SCENES.map(({ name }) => name);
+  expect(names.filter((name) => !played.includes(name) && !excused.includes(name))).toEqual([]);
 });
 
 it('has a job for every part of the Kubernetes test', () => {

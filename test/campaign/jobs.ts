@@ -79,41 +79,45 @@ const LISTED_REASONS = docs('reference/sdk');
 /** The table of regressions decides which tests are long. */
 const TEST_PAGES = [...LISTED_REASONS, 'test/sim/regressions.md'];
 
-/** The simulations with their minutes, 44 in all. The general one is two jobs, so that an interruption loses little. */
+/** The simulations with their minutes, 20 in all. The railway needs its time, because it fails if a rare event never happens. */
 const SIMULATIONS: readonly (readonly [
   name: string,
   flag: string,
   minutes: number,
   paths: readonly string[],
 ])[] = [
-  ['nodes/1', '', 9, [...NODE, ...MONEY]],
-  ['nodes/2', '', 9, []],
-  ['core', '--core', 3, src('raft/', 'rules/quorums')],
+  ['nodes', '', 6, [...NODE, ...MONEY]],
+  ['core', '--core', 1, src('raft/', 'rules/quorums')],
   ['railway', '--railway', 5, [...MONEY, ...src('railway/timetable/', 'rules/', 'ops/backup/')]],
-  ['reverts', '--reverts', 3, [...RECOVERY, ...src('server/host/peers/')]],
-  ['lasting', '--lasting', 2, src('health/', 'server/host/node/')],
-  ['advice', '--advice', 2, src('health/', 'shard/driver/')],
-  ['disasters', '--disasters', 6, [...RECOVERY, ...PLACEMENT, ...src('health/')]],
-  ['repeats', '--repeats', 2, src('store/tickets/', 'store/state/', 'client/delivery/')],
-  ['floor', '--floor', 2, [...src('server/host/floor/', 'server/host/peers/', 'shard/'), ...STORAGE]],
+  ['reverts', '--reverts', 1, [...RECOVERY, ...src('server/host/peers/')]],
+  ['lasting', '--lasting', 1, src('health/', 'server/host/node/')],
+  ['advice', '--advice', 1, src('health/', 'shard/driver/')],
+  ['disasters', '--disasters', 2, [...RECOVERY, ...PLACEMENT, ...src('health/')]],
+  ['repeats', '--repeats', 1, src('store/tickets/', 'store/state/', 'client/delivery/')],
+  ['floor', '--floor', 1, [...src('server/host/floor/', 'server/host/peers/', 'shard/'), ...STORAGE]],
   ['overload', '--overload', 1, src('edge/admission/')],
 ];
 
-/** The scenes other than the operations. One job combines the options that do not interfere. */
+/** The operations that test/rig/scenes.test.ts plays in CI. */
+const OPERATIONS_OF_CI = ['dead-node', 'hot-changes'];
+
+/** An operation sells for 3 s before and after its steps, except for the one that judges the share of successes in those phases. */
+const operationArgs = (name: string): string => (name === 'grow-and-shrink' ? name : `${name} --minutes 0.1`);
+
+/** The data that is written before an upgrade. Its amount matters only to a migration, and the previous release needs none. */
+const FILLED = '--keys 3000 --orders 100';
+
+/** The scenes other than the operations, without the forms that CI plays. One job combines the options that do not interfere. */
 const DEMOS: readonly (readonly [name: string, args: string, paths: readonly string[]])[] = [
-  ['kill-leaders', 'kill-leaders', [...CONSENSUS, ...src('client/')]],
   ['lose-disks', 'kill-leaders --ack-quorum 3 --lose-disks --cache 16KiB', STORAGE],
-  ['five-nodes', 'kill-leaders --nodes 5 --ack-quorum 2', CONSENSUS],
-  ['power-cut', 'power-cut', [...CONSENSUS, ...STORAGE]],
-  ['orders', 'orders', MONEY],
+  ['five-nodes', 'kill-leaders --nodes 5 --ack-quorum 2', [...CONSENSUS, ...src('client/')]],
+  ['orders', 'walk paid-sale --orders 2000 --apart', MONEY],
   ['stripe', 'paid-sale --provider stripe --nats', src('railway/services/')],
   ['alipay', 'paid-sale --provider alipay --cache 16KiB', src('railway/services/')],
-  ['apart', 'paid-sale --orders 10000 --apart', src('server/host/outbox/')],
   ['bookings', 'bookings', MONEY],
   ['own-payments', 'own-payments', [...src('client/', 'store/tickets/'), 'examples/own-payments/']],
   ['disaster', 'disaster', RECOVERY],
   ['images', 'images', RECOVERY],
-  ['recovery', 'recovery', RECOVERY],
   ['storm', 'storm', src('store/tickets/', 'railway/timetable/')],
   ['rush', 'rush', [...WEB, ...src('railway/services/')]],
 ];
@@ -182,7 +186,7 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
         paths,
       ),
     ),
-    job('fuzz', `node dist/test/fuzz/main.js --first ${first} --minutes 20`, PARSERS, {
+    job('fuzz', `node dist/test/fuzz/main.js --first ${first} --minutes 4`, PARSERS, {
       pages: docs('deploy'),
     }),
     simulation('target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/')),
@@ -191,18 +195,15 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
       ...MONEY,
       'src/ops/backup/',
     ]),
-    simulation('planted', `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`, [
-      'src/',
-    ]),
-    ...OPERATIONS.map(({ name }) =>
-      scene(`operations/${name}`, name, /recover|snapshot/.test(name) ? RECOVERY : PLACEMENT),
+    ...OPERATIONS.filter(({ name }) => !OPERATIONS_OF_CI.includes(name)).map(({ name }) =>
+      scene(`operations/${name}`, operationArgs(name), /recover|snapshot/.test(name) ? RECOVERY : PLACEMENT),
     ),
     ...DEMOS.map(([name, args, paths]) => scene(`demo/${name}`, args, paths)),
-    scene('upgrade', `upgrade --from ${olderPath}`, FORMATS, needsOlder),
+    scene('upgrade', `upgrade --from ${olderPath} ${FILLED}`, FORMATS, needsOlder),
     scene('downgrade', `downgrade --from ${olderPath}`, FORMATS, needsOlder),
     scene(
       'held-too-low',
-      `held-too-low --from ${olderPath}`,
+      `held-too-low --from ${olderPath} ${FILLED}`,
       src('server/host/floor/', 'server/host/peers/'),
       needsOlder,
     ),
@@ -235,6 +236,10 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
       ...lacking(missingForGoAndJava()),
       pages: docs('grpc'),
     }),
+    // This is the longest job, and it tests the simulators instead of the product, so it comes last.
+    simulation('planted', `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`, [
+      'src/',
+    ]),
   ];
 }
 

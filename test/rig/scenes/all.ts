@@ -22,7 +22,7 @@ import { UPGRADE } from './upgrade/upgrade.js';
 import { RECOVERED_DOWNGRADE } from './upgrade/way-back.js';
 import { WALK } from './walk.js';
 
-/** What an operator does during an unpaid sale. The campaign has a job for each. */
+/** What an operator does during an unpaid sale. The campaign has a job for each that CI does not play. */
 export const OPERATIONS: readonly Scene[] = [
   ...NODE_CHANGES,
   GROW_AND_SHRINK,
