@@ -4,7 +4,7 @@ import { RailkvError } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { boundaryKey } from '../../../rules/cluster/boundary.js';
-import { FakeTerminal, runWith } from '../../testing/fakes.js';
+import { type FakeApis, FakeTerminal, runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleRoute } from '../../testing/samples.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 
@@ -91,8 +91,13 @@ describe('railkv group show', () => {
     pinnedUntilMs: sampleNode('n1', []).wallClockMs + 60_000,
     requests: [{ text: 'move the replica on n1 to n4', caller: 'ann', result: 3, message: 'bob was later' }],
   };
-  const show = (placementLeader: number, explainGroup: () => Promise<unknown>) =>
+  const show = (
+    placementLeader: number,
+    explainGroup: () => Promise<unknown>,
+    tickets: FakeApis['tickets'] = {},
+  ) =>
     runWith(['group', 'show', '2'], {
+      tickets,
       cluster: {
         describe: () => Promise.resolve(sampleCluster),
         nodeStatus: (node) => {
@@ -110,6 +115,22 @@ describe('railkv group show', () => {
     expect(stdout).toContain('5 voters, ack quorum 3, a learner on n4');
     expect(stdout).toContain('not rebalanced until');
     expect(stdout).toMatch(/ann +- +superseded +move the replica on n1 to n4: bob was later/);
+  });
+
+  it('prints times in the zone of the trains, or in UTC if no train can be read', async () => {
+    const requests = [{ timeMs: Date.parse('2027-01-18T07:00Z') }];
+    const explain = async () => ({ wantedReplicas: 5, group: { intent: { ...intent, requests } } });
+    const inBerlin = await show(1, explain, {
+      lines: async () => [{ line: 'spree', name: '', group: 2 }],
+      async *runs() {
+        yield { fromTimezone: 'Europe/Berlin' } as RunSummary;
+      },
+    });
+    expect(inBerlin.stdout).toContain('2027-01-18 08:00');
+    const unread = await show(1, explain, {
+      lines: () => Promise.reject(new RailkvError('NO_LEADER', 'group 0 has no leader')),
+    });
+    expect(unread.stdout).toContain('2027-01-18 07:00');
   });
 
   it('works for a group without an intent, and does not ask group 0 while it has no leader', async () => {

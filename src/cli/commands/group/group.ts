@@ -2,7 +2,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import { addExamples, type Cli } from '../../cli.js';
 import { groupNumber } from '../../group-number.js';
-import { clusterOptions } from '../../options.js';
+import { clusterOptions, railwayZoneOption } from '../../options.js';
 import { addSetAckQuorum } from './ack-quorum.js';
 import { ackQuorumOf, changeOptions, runChange, SAFE, votersCountOf } from './change.js';
 import { listGroups, locateKey, showGroup } from './show.js';
@@ -35,7 +35,7 @@ function addReadCommands(parent: Command, cli: Cli): void {
     )
     .argument(...GROUP);
   addExamples(show, ['railkv group show 2']);
-  clusterOptions(show).action((group) =>
+  clusterOptions(railwayZoneOption(show)).action((group) =>
     cli.run(show, 'reads', (invocation) => showGroup(invocation, groupNumber(group))),
   );
   const why = parent
