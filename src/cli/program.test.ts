@@ -25,7 +25,7 @@ const program = await buildProgram(host, () => {});
 const names = leaves(program).map(({ path }) => path.join(' '));
 /** The help omits `complete`, because only the completion scripts call it. */
 const listed = program.commands.map((each) => each.name()).filter((name) => name !== 'complete');
-const documentation = ['cli.md', 'reference/cli-conventions.md', 'reference/cli-json.md']
+const documentation = ['cli.md', 'reference/cli-json.md']
   .map((page) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8'))
   .join('');
 
