@@ -151,7 +151,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} found replicas of one group with different data.'
-          remedy: 'Keep all data directories, follow docs/operations.md#diverged-replicas, and check the groups: railkv doctor'
+          remedy: 'Keep all data directories, follow docs/disasters.md#diverged-replicas, and check the groups: railkv doctor'
 
       - alert: RailkvNodeBusy
         expr: >-

@@ -49,8 +49,9 @@ it('finds the target of every relative link in the Markdown pages', () => {
   expect(broken.map(({ path, link }) => `${path}: ${link}`)).toEqual([]);
 });
 
-/** The links that release 0.8 prints. Its messages, alerts and unit files stay in use after an upgrade, so the list never shrinks. */
-const PRINTED_BY_0_8 = [
+/** The links that releases 0.8 and 0.9 print. Their messages, alerts and unit files stay in use after an upgrade, so the list never shrinks. */
+const PRINTED_BY_RELEASES = [
+  'archive.md',
   'backup.md',
   'backup.md#restoring',
   'cli.md',
@@ -64,13 +65,19 @@ const PRINTED_BY_0_8 = [
   'grpc.md',
   'http.md',
   'journeys.md',
+  'kubernetes.md',
+  'kubernetes.md#after-the-loss-of-a-volume',
+  'kubernetes.md#backing-up-the-secrets',
+  'kubernetes.md#uninstalling',
   'metrics.md',
   'notifications.md',
   'operations.md',
   'operations.md#a-full-cluster',
   'operations.md#a-node-that-half-works',
   'operations.md#a-reverted-disk',
+  'operations.md#after-a-recovery-with-an-older-release',
   'operations.md#diverged-replicas',
+  'operations.md#lost-quorum',
   'operations.md#recovering-from-disk-images',
   'operations.md#services',
   'order-rules.md',
@@ -79,6 +86,9 @@ const PRINTED_BY_0_8 = [
   'payment-providers.md',
   'payments.md',
   'reference/cli-json.md',
+  'reference/orders.md',
+  'reference/payments.md#the-sandbox-bank',
+  'reference/security.md',
   'running.md',
   'security.md',
   'security.md#rotating-certificates-and-cas',
@@ -97,28 +107,44 @@ const PRINTING =
 
 const printedLinksIn = (text: string): string[] => text.match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [];
 
-/** A page that only forwards its reader to another one does not count, so the target must be a heading with text of its own. */
-function leadsToSubject(link: string): boolean {
+/** Returns the page or the section that a link names, or an empty text if it does not exist. */
+function textAt(link: string): string {
   const [path = '', anchor] = link.split('#');
-  if (!pages.includes(path)) return false;
+  if (!pages.includes(path)) return '';
   const page = readPage(path);
-  const sections = anchor === undefined ? [page] : page.split(/^(?=#{2,} )/m);
+  if (anchor === undefined) return page;
   const isTarget = (section: string): boolean =>
-    anchor === undefined || anchorsOf(section.slice(0, section.indexOf('\n'))).has(anchor);
-  return (sections.find(isTarget)?.split(/\s+/).length ?? 0) >= 30;
+    anchorsOf(section.slice(0, section.indexOf('\n'))).has(anchor);
+  return page.split(/^(?=#{2,} )/m).find(isTarget) ?? '';
 }
 
-it('notices a printed link whose page or heading is missing', () => {
-  const message = 'see docs/gone.md, docs/operations.md#gone or docs/operations.md#lost-quorum.';
-  expect(printedLinksIn(message).map(leadsToSubject)).toEqual([false, false, true]);
+/** Returns the link that a section passes on to, if that is its only link and names the same heading on another page. */
+function forwardedLink(link: string): string | undefined {
+  const [path = '', anchor] = link.split('#');
+  const [only, ...others] = relativeLinks(textAt(link));
+  return others.length === 0 && only?.endsWith(`.md#${anchor}`) ? join(dirname(path), only) : undefined;
+}
+
+/** A section that only forwards its reader to another one does not count, so the target must have text of its own. */
+const leadsToSubject = (link: string): boolean =>
+  forwardedLink(link) === undefined && textAt(link).split(/\s+/).length >= 30;
+
+it('notices a printed link whose page or heading is missing, or only forwards its reader', () => {
+  const message =
+    'see docs/gone.md, docs/operations.md#gone, docs/operations.md#lost-quorum or docs/disasters.md#lost-quorum.';
+  expect(printedLinksIn(message).map(leadsToSubject)).toEqual([false, false, false, true]);
 });
 
-it('finds the subject of every link in the messages, help, alerts and files of this release and of 0.8', () => {
+it('finds the subject of every link in the messages, help, alerts and files of this release', () => {
   const files = projectFiles().filter((path) => PRINTING.test(path));
   const printed = new Set(files.flatMap((path) => printedLinksIn(readPage(path))));
   expect(printed.size).toBeGreaterThan(30);
-  const links = [...printed, ...PRINTED_BY_0_8.map((link) => `docs/${link}`)];
-  expect(links.filter((link) => !leadsToSubject(link))).toEqual([]);
+  expect([...printed].filter((link) => !leadsToSubject(link))).toEqual([]);
+});
+
+it('finds the subject of every link that an earlier release prints, directly or through one pointer', () => {
+  const links = PRINTED_BY_RELEASES.map((link) => `docs/${link}`);
+  expect(links.filter((link) => !leadsToSubject(forwardedLink(link) ?? link))).toEqual([]);
 });
 
 it('lists every page of the manual in its index', () => {

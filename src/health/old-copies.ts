@@ -44,7 +44,7 @@ function standingAside({ nodes }: Pick<ClusterView, 'nodes'>): Problem[] {
         ...advice({
           action: 'follow-procedure',
           nodes: [nodeId],
-          procedure: `keep the directory of ${nodeId}; start every stopped node; then stop ${nodeId}, list its orders (railkv store dump --orders ${shellWord(status?.dataDirectory ?? '')}) and replace it: docs/operations.md#a-reverted-disk`,
+          procedure: `keep the directory of ${nodeId}; start every stopped node; then stop ${nodeId}, list its orders (railkv store dump --orders ${shellWord(status?.dataDirectory ?? '')}) and replace it: docs/disasters.md#a-reverted-disk`,
         }),
       },
     ];

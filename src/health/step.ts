@@ -105,12 +105,12 @@ function sentenceOf(step: Step): string {
       return `turn ${nodes} off permanently, and after 20 s run ${step.nodes.map((node) => `railkv node decommission ${shellWord(node)} --lost`).join('; ')}`;
     case 'recover':
       if (step.nodes.length === 0)
-        return 'run railkv recover plan, and apply the plan, which repairs that: docs/operations.md#after-a-recovery-with-an-older-release';
+        return 'run railkv recover plan, and apply the plan, which repairs that: docs/disasters.md#after-a-recovery-with-an-older-release';
       return `turn ${nodes} off permanently, and recover: railkv recover plan --lost ${shellWord(step.nodes.join(','))}`;
     case 'put-back':
       return `put the newest ${isOne ? 'directory' : 'directories'} of ${nodes} back, and start ${isOne ? 'it' : 'them'}`;
     case 'recover-directories':
-      return `stop every node, keep all directories, and run railkv recover directories${step.nodes.length === 0 ? '' : ` --lost ${shellWord(step.nodes.join(','))}`}: docs/operations.md#recovering-from-disk-images`;
+      return `stop every node, keep all directories, and run railkv recover directories${step.nodes.length === 0 ? '' : ` --lost ${shellWord(step.nodes.join(','))}`}: docs/disasters.md#recovering-from-disk-images`;
     case 'restore':
       return `no sound replica of group ${step.group} is left, so only a backup has its data: docs/backup.md#restoring`;
     case 'reconcile':

@@ -157,7 +157,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
 export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   const { clusterId, suspended, cause } = metadata;
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
-  if (cause === 'recovery') return 'see the recovery procedure in docs/operations.md#lost-quorum';
+  if (cause === 'recovery') return 'see the recovery procedure in docs/disasters.md#lost-quorum';
   if (metadata['weakerRead'] !== undefined)
     return 'check railkv status; or, with railkv kv get, kv scan or order, add --read stale to accept data that may be out of date';
   if (suspended !== undefined)

@@ -1,6 +1,6 @@
 /**
  * The scene of a lost quorum. Two of five disks are lost after a split that the line's only survivor has missed. The operator follows
- * "Lost quorum" in docs/operations.md, while the services and the buyers' client keep running.
+ * "Lost quorum" in docs/disasters.md, while the services and the buyers' client keep running.
  */
 import { auditLostSales } from '../checks/lost-sales.js';
 import { ALL_SERVICES } from '../cluster/cluster.js';

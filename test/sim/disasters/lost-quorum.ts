@@ -1,4 +1,4 @@
-/** The commands of the procedure "Lost quorum" in docs/operations.md. */
+/** The commands of the procedure "Lost quorum" in docs/disasters.md. */
 import { join } from 'node:path';
 import { applyToStores, surveyStores } from '../../../src/ops/recovery/offline.js';
 import { planRecovery } from '../../../src/ops/recovery/plan.js';

@@ -179,7 +179,7 @@ class RevertScene extends Scene {
     }
   }
 
-  /** Follows docs/operations.md#a-reverted-disk if leaders exit because a replica has committed entries that they have lost. */
+  /** Follows docs/disasters.md#a-reverted-disk if leaders exit because a replica has committed entries that they have lost. */
   async #stopReplicasAhead(): Promise<void> {
     const cluster = this.#cluster;
     for (const leader of cluster.nodes) {

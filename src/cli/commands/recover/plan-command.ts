@@ -57,7 +57,7 @@ function refuseUnknown({ known }: Surveyed, lost: readonly string[]): void {
 }
 
 const refusedWarning = (refused: readonly string[]): string =>
-  `warning: this plan cannot use the directories of ${refused.join(', ')}, which were refused as old copies. If the responding nodes run on old images too, it understates the loss. To use all directories, run railkv recover directories instead: docs/operations.md#a-reverted-disk\n`;
+  `warning: this plan cannot use the directories of ${refused.join(', ')}, which were refused as old copies. If the responding nodes run on old images too, it understates the loss. To use all directories, run railkv recover directories instead: docs/disasters.md#a-reverted-disk\n`;
 
 async function makePlan(invocation: Invocation, values: OptionsOf<typeof addPlan>): Promise<Result> {
   const survey = await surveyCluster(invocation, values);

@@ -69,7 +69,7 @@ export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours)
         `${colours.red('gone:')} group ${group} has no replica left for some or all of its keys (it was on ${nodes.join(', ')}): only a restore of the whole cluster, from the continuous backup or a snapshot, brings it back\n`,
     ),
     plan.gone.length > 0 || plan.groups.some(({ loss }) => loss.mayLose)
-      ? 'a continuous backup may have sales that the surviving nodes lack: check railkv backup list before you apply this plan (docs/operations.md, Lost quorum)\n'
+      ? 'a continuous backup may have sales that the surviving nodes lack: check railkv backup list before you apply this plan (docs/disasters.md#lost-quorum)\n'
       : '',
     renderLed(plan, survey, colours),
     plan.healthy > 0

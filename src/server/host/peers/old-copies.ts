@@ -41,7 +41,7 @@ const BOOTS_MAX = 16;
 const WITNESSED_MAX = 64;
 
 const REMEDY =
-  'Put the newest data directory back if it exists. Otherwise keep this one, and run railkv status, which says whether to replace the node or to run railkv recover directories (docs/operations.md#a-reverted-disk)';
+  'Put the newest data directory back if it exists. Otherwise keep this one, and run railkv status, which says whether to replace the node or to run railkv recover directories (docs/disasters.md#a-reverted-disk)';
 
 export class OldCopies {
   readonly #records: PeerBootIds;

@@ -141,7 +141,7 @@ class Trial {
   }
 
   /**
-   * Loses two of the three nodes, and follows "Lost quorum" in docs/operations.md with the CLI of one build. No passenger buys meanwhile, and
+   * Loses two of the three nodes, and follows "Lost quorum" in docs/disasters.md with the CLI of one build. No passenger buys meanwhile, and
    * the lost nodes stop in turn, so the survivor has every sale although the plan cannot know that.
    */
   async #recover(build: Build, joining: readonly string[]): Promise<void> {
