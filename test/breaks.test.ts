@@ -4,8 +4,9 @@ import { BREAKS } from '../src/health/upgrade/breaks.js';
 import { readPage } from './markdown.js';
 
 it('the changelog has exactly the listed breaks, each with its gain and its step', () => {
-  const [, section = ''] = /^### Breaks\n(.*?)^#/ms.exec(readPage('CHANGELOG.md')) ?? [];
-  const paragraphs = section.split(/^- /m).slice(1);
+  const [, section = ''] = /^### Breaks\n(.*?)^### /ms.exec(readPage('CHANGELOG.md')) ?? [];
+  const plain = section.replaceAll(/^#### .*$/gm, '').replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1');
+  const paragraphs = plain.split(/^- /m).slice(1);
   expect(paragraphs.map((text) => text.replaceAll(/\s+/g, ' ').trim()).sort()).toEqual(
     Object.values(BREAKS)
       .map(({ title, gain, step }) => `**${title}** ${gain} **Step:** ${step}`)
