@@ -4,10 +4,10 @@ import { type Command, Option } from 'commander';
 import type { RunPlan, Trip } from '../../src/client/index.js';
 import { seededRandom } from '../../src/env/seeded-random.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
+import { writeFeed } from '../../test/cluster/generated-feed.js';
 import { count } from '../../test/command-line.js';
 import { scratchDirectory } from '../cluster/scratch.js';
 import { whole } from '../markdown.js';
-import { writeFeed } from './generated-feed.js';
 
 export interface TimetableFlags {
   readonly feed?: string;

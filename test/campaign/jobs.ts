@@ -101,8 +101,14 @@ const SIMULATIONS: readonly (readonly [
 /** The operations that test/rig/scenes.test.ts plays in CI. */
 const OPERATIONS_OF_CI = ['dead-node', 'hot-changes'];
 
+/** These operations sell so many lines that they share groups. The others have a group for each line. */
+const OPERATIONS_ON_SHARED_GROUPS = ['join', 'decommission', 'zones', 'snapshot'];
+
 /** An operation sells for 3 s before and after its steps, except for the one that judges the share of successes in those phases. */
-const operationArgs = (name: string): string => (name === 'grow-and-shrink' ? name : `${name} --minutes 0.1`);
+const operationArgs = (name: string): string =>
+  name === 'grow-and-shrink'
+    ? name
+    : `${name} --minutes 0.1${OPERATIONS_ON_SHARED_GROUPS.includes(name) ? ' --lines 100' : ''}`;
 
 /** The data that is written before an upgrade. Its amount matters only to a migration, and the previous release needs none. */
 const FILLED = '--keys 3000 --orders 100';

@@ -24,6 +24,7 @@ export interface Options {
   readonly kills?: number;
   readonly loseDisks?: true;
   readonly feed?: string;
+  readonly lines?: number;
   readonly date?: string;
   readonly line?: readonly string[];
   readonly minutes?: number;
@@ -62,6 +63,7 @@ export const withOptions = (command: Command): Command =>
     .option('--lose-disks', 'finally delete all disks but one, which must have every acknowledged sale')
     .optionsGroup('Operations during a steady sale:')
     .option('--feed <path>', 'a GTFS feed, with --date (default: the sample timetable)')
+    .option('--lines <n>', 'without --feed: generate a timetable; more than 64 lines share groups', count)
     .option('--date <YYYY-MM-DD>', 'the service date of the feed that is sold')
     .option('--line <id...>', 'only these lines of the feed')
     .option('--minutes <m>', 'the sale before and after the operation, together (default: 0.5)', positive)

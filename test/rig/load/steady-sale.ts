@@ -2,12 +2,14 @@
  * The load of a steady sale: one day of a timetable, sold at half the peak rate. Requests follow a fixed schedule, whatever the cluster
  * does, and only the SDK retries them.
  */
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient, RunDetail, RunKey } from '../../../src/client/index.js';
 import { inParallel } from '../../../src/env/in-parallel.js';
 import { compareText } from '../../../src/env/sorted.js';
 import { DAY_MS } from '../../../src/rules/dates.js';
+import { writeFeed } from '../../cluster/generated-feed.js';
 import { projectRoot } from '../../cluster/project-root.js';
 import type { Stage } from '../stage.js';
 import type { LoadPlan, Wish } from './plan.js';
@@ -58,9 +60,18 @@ async function runKeys(railkv: RailkvClient, date: string): Promise<RunKey[][]> 
   return keys.sort((a, b) => b.length - a.length || compareText(a[0]!.line, b[0]!.line));
 }
 
+function feedOf({ options: { feed, lines }, cluster }: Stage): string {
+  if (feed !== undefined) return feed;
+  if (lines === undefined) return join(projectRoot, 'examples/sample-feed');
+  const directory = mkdtempSync(join(cluster.directory, 'feed-'));
+  writeFeed(directory, lines, RUNS_OF_ONE_OF_MANY);
+  return directory;
+}
+
 /** Imports the timetable, and chooses the trains to sell. @returns them by line, the busiest line first */
 async function putOnSale(stage: Stage): Promise<RunDetail[][]> {
-  const { feed = join(projectRoot, 'examples/sample-feed'), date, line } = stage.options;
+  const { date, line } = stage.options;
+  const feed = feedOf(stage);
   const { cli, railkv } = stage.cluster;
   const dates = date === undefined ? ['--from', SALE_DATE] : ['--from', date, '--as', SALE_DATE];
   const printed = await cli.done('timetable', 'import', feed, ...dates, ...(line ? ['--line', ...line] : []));

@@ -137,8 +137,8 @@ export class Railway implements Workload {
   ): Promise<void> {
     const client = await world.connect(RAILWAY);
     const stocking = putStock(client, RAILWAY, recorder, random.fork());
-    const linesPerGroup = this.sharesGroups ? 2 : 1;
-    await untilDone(world, () => client.tickets.registerLines(registrations(), { linesPerGroup }));
+    const sharing = this.sharesGroups ? { linesPerGroup: 2 } : {};
+    await untilDone(world, () => client.tickets.registerLines(registrations(), sharing));
     for (const { plan } of timetable) {
       await untilDone(world, () => client.tickets.publish(plan, { timeoutMs: 5_000 }));
     }
