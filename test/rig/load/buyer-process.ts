@@ -94,7 +94,8 @@ const { rate, atOnce = Infinity, buyersMin = 0, wishes } = plan;
 const isOver = (): boolean => isStopping && begun >= buyersMin;
 for (const fromMs = nowMs(); ; begun += 1) {
   const dueMs = rate === undefined ? undefined : Math.round(fromMs + (1_000 * begun) / rate);
-  if (dueMs !== undefined && dueMs > nowMs()) await sleep(dueMs - nowMs());
+  const earlyMs = (dueMs ?? 0) - nowMs();
+  if (earlyMs > 0) await sleep(earlyMs);
   await until(() => isOver() || (begun < allowed && begun - served < atOnce));
   if (isOver()) break;
   void fulfil(new Buyer(`${plan.name}-${begun}`, counter, dueMs), wishes[begun % wishes.length]!).then(() => {
