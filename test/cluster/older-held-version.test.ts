@@ -1,4 +1,4 @@
-/** Opens what releases 0.6 to 0.9 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
+/** Opens what releases 0.6 to 0.10 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -8,7 +8,11 @@ import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } fr
 import { projectRoot } from './project-root.js';
 import { START_MS_MAX } from './server-process.js';
 
-type Script = Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };
+interface Script extends Record<'writes' | 'reads', readonly Step[]> {
+  readonly endedMs: number;
+  /** The held level, if it is above the floor. */
+  readonly level?: number;
+}
 
 const POLL = { timeout: START_MS_MAX, interval: 250 };
 
@@ -22,12 +26,12 @@ async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
   await old.serve();
   await expect.poll(status, POLL).toMatchObject({ levelHeld: true, nodes });
   await read();
-  expect(await status()).toMatchObject({ level: FLOOR_LEVEL });
+  expect(await status()).toMatchObject({ level: script.level ?? FLOOR_LEVEL });
   await old.done('level release');
   await expect.poll(status, POLL).toMatchObject({ level: VERSIONS.level, levelHeld: false });
   await read();
   // A repeated request id must return its order and sell no other seat.
-  await old.replay(script.writes.filter(({ command }) => command.endsWith('--request-id last')));
+  await old.replay(script.writes.filter(({ command }) => /--request-id \S*last$/.test(command)));
   await old.done(
     'buy --train G3 --date 2090-05-01 --from 济南西 --to 上海虹桥 --class second --passenger N1',
   );
@@ -35,11 +39,11 @@ async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
   await old.stopAndAudit();
 }
 
-describe.each(['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8'])('of commit %s', (commit) => {
+describe.each(['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8', '1f7910f0'])('of commit %s', (commit) => {
   const script = scriptOf(commit) as Script;
   beforeEach(() => setClock(script.endedMs));
 
-  it('the directories of killed nodes open with all their data, and stay at the floor until the level is released', async () => {
+  it('the directories of killed nodes open with all their data, and keep their level until it is released', async () => {
     await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script);
   });
 
