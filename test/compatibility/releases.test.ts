@@ -1,4 +1,4 @@
-/** Checks this build against the record of the previous release, as "What stays compatible" in CHANGELOG.md promises. */
+/** Checks this build against the records of the previous release and of this one, as "What stays compatible" in CHANGELOG.md promises. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,8 @@ import { projectRoot } from '../cluster/project-root.js';
 import { readPage } from '../markdown.js';
 import { breaksBetween, type Surface } from './surface.js';
 
-const RELEASED = join(projectRoot, 'test/compatibility/releases/0.9.0');
+const RELEASES = join(projectRoot, 'test/compatibility/releases');
+const RELEASED = join(RELEASES, '0.9.0');
 const read = (...path: string[]): Surface => JSON.parse(readFileSync(join(...path), 'utf8'));
 
 let current: string;
@@ -49,6 +50,10 @@ const differences = (kind: string): string[] =>
 it.each(KINDS)('a program for 0.9 finds all that %s.json records, except for the listed breaks', (kind) => {
   expect(read(RELEASED, `${kind}.json`)).not.toEqual({});
   expect(differences(kind).filter((line) => !ACCEPTED.includes(line))).toEqual([]);
+});
+
+it.each(KINDS)('a program for 0.10 finds all that %s.json records', (kind) => {
+  expect(breaksBetween(read(RELEASES, '0.10.0', `${kind}.json`), read(current, `${kind}.json`))).toEqual([]);
 });
 
 it('lists no break of the surface that has not happened', () => {
