@@ -1,4 +1,4 @@
-/** Runs the snippets of the README, the tutorial and the SDK guide against a real cluster, from a packed and installed package. */
+/** Runs the snippets of the README, the tutorial and two guides against a real cluster, from a packed and installed package. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -35,7 +35,7 @@ afterAll(async () => {
   await reader?.close();
 });
 
-it('the README and then the tutorial work on one cluster, which loses a node and gains one', async () => {
+it('the README, the tutorial and the trial of a webhook work on one cluster, which loses a node and gains one', async () => {
   const sections = /^## Sell a seat[\s\S]*?^## Guarantees$/m.exec(readPage('README.md'))?.[0] ?? '';
   const readme = codeBlocks(sections);
   expect(readme.filter(({ code }) => /^sold .*CNY 553\.00/.test(code))).toHaveLength(2);
@@ -44,8 +44,12 @@ it('the README and then the tutorial work on one cluster, which loses a node and
   await reader.follow(readme);
 
   const tutorial = codeBlocks(readPage('docs/tutorial.md'));
-  expect(tutorial.length).toBeGreaterThan(20);
+  expect(tutorial.length).toBeGreaterThan(15);
   await reader.follow(tutorial);
+
+  const trial = /^### Trying a webhook[\s\S]*?^## /m.exec(readPage('docs/notifications.md'))?.[0] ?? '';
+  expect(trial).toMatch(/^webhook: /m);
+  await reader.follow(codeBlocks(trial));
   await reader.follow([
     { language: 'sh', code: 'npx railkv kv get greeting' },
     { language: 'text', code: 'hello' },
