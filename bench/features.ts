@@ -6,10 +6,19 @@ import { count, developmentCommand } from '../test/command-line.js';
 import { builtTree, ownDist } from './cluster/builds.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
 import { readTimetable } from './day/timetable.js';
+import { measureArchive } from './features/archive.js';
+import { measureContinuousBackup, measureSnapshots } from './features/backup.js';
+import { measureBookings, measureWaitlist } from './features/bookings.js';
+import { measureBuyers } from './features/buyers.js';
 import { measureEtcd, measureKeys } from './features/keys.js';
 import { type Cost, Meter } from './features/meter.js';
-import { fillRailway, measureRailway } from './features/railway.js';
+import { measureOrders } from './features/orders.js';
+import { measureImport, startRailway, writeLayout } from './features/railway.js';
+import { measureRooms } from './features/rooms.js';
+import { measureSales } from './features/sales.js';
+import { measureSearches } from './features/searches.js';
 import { Site } from './features/site.js';
+import { measureOperator, measureStaff } from './features/staff.js';
 import { rowsOf, tableOf } from './features/table.js';
 import { etcd, type RunningEtcd } from './peers/etcd.js';
 import { pathOf } from './peers/programs.js';
@@ -21,7 +30,7 @@ const flags = developmentCommand('bench --features')
   .option('--factor <n>', 'how many times larger the large input is', count, 100)
   .option(
     '--only <pattern>',
-    'only the features that match, such as ^keys or report',
+    'only the features that match, such as ^keys or report; ^ also skips the other groups',
     (text) => new RegExp(text),
     /./,
   )
@@ -33,30 +42,42 @@ const flags = developmentCommand('bench --features')
   .opts<{ factor: number; only: RegExp; feed?: string; from?: string; build?: string; output: string }>();
 
 const scratch = scratchDirectory();
-const wantsKeys = !flags.only.source.startsWith('^') || flags.only.source.startsWith('^keys');
+const layout = writeLayout(scratch);
 
 async function measureSize(name: 'small' | 'large', size: number): Promise<Cost[]> {
   process.stderr.write(`the ${name} input\n`);
   const meter = new Meter(flags.only);
   const timetable = await readTimetable({
     ...(name === 'large' && flags),
+    layout,
     days: 1,
     lines: 4 * size,
     trains: 9,
   });
   const site = await Site.start(join(scratch, name), flags.build ?? ownDist);
+  const railway = { meter, site, timetable, size };
   try {
     await meter.watch(site.pids);
-    await fillRailway(meter, site, timetable, size);
-    await site.startRailway(timetable.feed);
-    await meter.watch(site.pids);
-    await measureRailway(meter, site, timetable, size);
-    if (wantsKeys) await measureKeys(meter, site, size);
+    await measureImport(railway, layout);
+    await measureSales(railway);
+    await startRailway(railway);
+    await measureSearches(railway);
+    const paid = await measureOrders(railway);
+    await meter.group('buyer', () => measureBuyers(railway));
+    await meter.group('bookings', () => measureBookings(railway));
+    await meter.group('waitlist', () => measureWaitlist(railway, paid.run));
+    await meter.group('rooms', () => measureRooms(railway));
+    await measureStaff(railway, paid);
+    await measureOperator(railway);
+    await meter.group('snapshot', () => measureSnapshots(railway));
+    await meter.group('backup', () => measureContinuousBackup(railway, paid.run));
+    await meter.group('keys', () => measureKeys(meter, site, size));
+    await meter.group('archive', () => measureArchive(railway, paid));
   } finally {
     await site.stop();
   }
   const program = pathOf('etcd');
-  if (name === 'small' || !wantsKeys || program === undefined) return meter.costs;
+  if (name === 'small' || !meter.wants('keys') || program === undefined) return meter.costs;
   mkdirSync(join(scratch, 'etcd'));
   const given = { answerBytes: 0, timetable: async () => timetable, pathOf: () => program };
   const peer = (await etcd.start(join(scratch, 'etcd'), given)) as RunningEtcd;

@@ -1,8 +1,9 @@
 /** The national timetable of a benchmark: its command-line options, its runs, and random journeys on them. */
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import type { RunPlan, Trip } from '../../src/client/index.js';
+import type { RunKey, RunPlan, Trip } from '../../src/client/index.js';
 import { seededRandom } from '../../src/env/seeded-random.js';
+import { sharedSeatsOf } from '../../src/railway/timetable/match/portions.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import { writeFeed } from '../../test/cluster/generated-feed.js';
 import { count } from '../../test/command-line.js';
@@ -12,6 +13,8 @@ import { whole } from '../markdown.js';
 export interface TimetableFlags {
   readonly feed?: string;
   readonly from?: string;
+  /** The file with the seats of the trains. Absent: the default of an import. */
+  readonly layout?: string;
   readonly days: number;
   readonly lines: number;
   readonly trains: number;
@@ -49,14 +52,18 @@ export interface Timetable {
   journeys(length: number, among?: readonly RunPlan[]): Trip[];
 }
 
+const nameOf = ({ line, train, date }: RunKey): string => `${line}\n${train}\n${date}`;
+
 export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
   const feed = resolve(flags.feed ?? scratchDirectory());
   if (flags.feed === undefined) writeFeed(feed, flags.lines, flags.trains);
   const nowMs = Date.now();
   const as = new Date(nowMs + DAYS_AHEAD * DAY_S * 1_000).toISOString().slice(0, 10);
-  const { from = as, days } = flags;
-  const plan = await readSource({ path: feed, from, days, as, layout: undefined, nowMs });
-  const runs = [...plan.runs()];
+  const { from = as, days, layout } = flags;
+  const plan = await readSource({ path: feed, from, days, as, layout, nowMs });
+  // An import shortens or omits a portion of a train that has the coaches of another portion, so journeys avoid such runs.
+  const shared = new Set(sharedSeatsOf(plan).map(({ run }) => nameOf(run)));
+  const runs = [...plan.runs()].filter(({ run }) => !shared.has(nameOf(run)));
   if (runs.length === 0)
     throw new Error(`${feed} has no train from ${from} on: give one of its dates with --from`);
   const random = seededRandom(1);

@@ -6,6 +6,9 @@ import { cpuUsOf, quiet } from '../load/process-usage.js';
 
 export type Via = 'SDK' | 'gRPC' | 'HTTP' | 'CLI' | 'page' | 'etcd';
 
+/** The same call through several interfaces. It gets its number, and a name that no other call of the benchmark has. */
+export type Calls = Partial<Record<Via, (n: number, name: string) => Promise<unknown>>>;
+
 export interface Cost {
   readonly feature: string;
   readonly via: Via;
@@ -38,6 +41,7 @@ export class Meter {
   readonly costs: Cost[] = [];
   #pids: readonly number[] = [];
   #idleCores = 0;
+  #batches = 0;
 
   /** @param only Selects the features to measure. The others still run if later ones need their data. */
   constructor(private readonly only: RegExp) {}
@@ -52,6 +56,32 @@ export class Meter {
       const { serversMs } = this.#used();
       await sleep(IDLE_MS);
       this.#idleCores = Math.min(this.#idleCores, (this.#used().serversMs - serversMs) / IDLE_MS);
+    }
+  }
+
+  /** Returns false if the pattern begins with `^` and selects no feature of the group, so that the group needs no data. */
+  wants(group: string): boolean {
+    const { source } = this.only;
+    return !source.startsWith('^') || source.startsWith(`^${group}`) || this.only.test(`${group}:`);
+  }
+
+  /** Runs a group if it is wanted. A failure between its rows ends only this group, and becomes a row. */
+  async group(name: string, work: () => Promise<unknown>): Promise<void> {
+    if (!this.wants(name)) return;
+    await work().catch((error: unknown) =>
+      this.always(`${name}: preparation`, 'SDK', () => Promise.reject(error)),
+    );
+  }
+
+  /** Measures `count` calls through each interface. */
+  async calls(feature: string, count: number, calls: Calls): Promise<void> {
+    if (this.only.test(feature)) await this.alwaysCalls(feature, count, calls);
+  }
+
+  async alwaysCalls(feature: string, count: number, calls: Calls): Promise<void> {
+    for (const [via, call] of Object.entries(calls)) {
+      this.#batches += 1;
+      await this.always(feature, via as Via, () => times(count, (n) => call(n, `b${this.#batches}-${n}`)));
     }
   }
 
@@ -70,7 +100,8 @@ export class Meter {
     process.stderr.write(
       `${feature} (${via}): ${error ?? `${Math.round(serversMs)} + ${Math.round(cost.clientMs)} ms`}\n`,
     );
-    if (this.only.test(feature)) this.costs.push(error === undefined ? cost : { ...cost, error });
+    if (error !== undefined) this.costs.push({ ...cost, error });
+    else if (this.only.test(feature)) this.costs.push(cost);
   }
 
   /** The client's CPU is that of this process and of its children other than the servers, which are the commands. */

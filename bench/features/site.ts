@@ -1,10 +1,12 @@
 /** A cluster with its services and a gateway, and a way to call it through each interface. */
 import { execFile } from 'node:child_process';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Client, credentials, Metadata, type MethodDefinition } from '@grpc/grpc-js';
 import type { RailkvClient } from '../../src/client/index.js';
 import { freePorts, mainOf } from '../../test/cluster/node-processes.js';
-import type { ServerProcess } from '../../test/cluster/server-process.js';
+import { ServerProcess } from '../../test/cluster/server-process.js';
+import { shiftedEnvironment } from '../../test/cluster/shifted-clock.js';
 import { BenchCluster, UNLIMITED_QUERIES } from '../cluster/bench-cluster.js';
 import { startGateway, startServices } from '../cluster/paid-cluster.js';
 import { HttpClient } from '../web/http-client.js';
@@ -24,6 +26,8 @@ export class Site {
   readonly #others: ServerProcess[] = [];
   readonly #grpc: Client;
   readonly #caller = new Metadata();
+  /** The environment of commands, once the clock has been shifted. */
+  #shifted: Record<string, string> = {};
 
   private constructor(
     readonly directory: string,
@@ -67,11 +71,40 @@ export class Site {
     this.staff = new HttpClient(`http://${staff}`);
   }
 
-  /** Runs the command line, whose words contain no spaces. */
-  async cli(line: string): Promise<string> {
-    const options = { cwd: this.directory, maxBuffer: 2 ** 28 };
-    return (await promisify(execFile)(process.execPath, [mainOf(this.dist), ...line.split(' ')], options))
-      .stdout;
+  /** Stops the services and the gateway, and restarts the nodes with a later clock, which commands then have too. */
+  async shiftClock(shiftMs: number): Promise<void> {
+    const { processes } = this.nodes;
+    await this.#stopRailway();
+    await processes.endAll('SIGTERM');
+    this.#shifted = shiftedEnvironment(shiftMs);
+    Object.assign(processes.options.environment!, this.#shifted);
+    processes.startAll();
+    await processes.ready();
+  }
+
+  /**
+   * Runs a command to its end.
+   * @param line The first words, which contain no spaces.
+   * @param more Further arguments, and options by name, whose values may contain spaces.
+   */
+  async cli(line: string, ...more: readonly (string | Readonly<Record<string, string>>)[]): Promise<string> {
+    const words = more.flatMap((each) =>
+      typeof each === 'string' ? each : Object.entries(each).map(([name, value]) => `--${name}=${value}`),
+    );
+    const options = { cwd: this.directory, maxBuffer: 2 ** 28, env: { ...process.env, ...this.#shifted } };
+    return (await promisify(execFile)(process.execPath, [...this.#wordsOf(line), ...words], options)).stdout;
+  }
+
+  /** Starts a command that runs until it is stopped. */
+  startCli(name: string, line: string): ServerProcess {
+    const log = join(this.directory, 'logs', `${name}.log`);
+    const command = new ServerProcess(name, this.#wordsOf(line), log, undefined, { cwd: this.directory });
+    command.start();
+    return command;
+  }
+
+  #wordsOf(line: string): string[] {
+    return [mainOf(this.dist), ...line.split(' ')];
   }
 
   /** Makes a typed call to the first node, as a program without the SDK does. */
@@ -91,7 +124,11 @@ export class Site {
 
   async stop(): Promise<void> {
     for (const each of [this.shop, this.console, this.staff, this.#grpc]) each?.close();
-    await Promise.all([this.client.close(), ...this.#others.map((each) => each.end('SIGTERM'))]);
+    await Promise.all([this.client.close(), this.#stopRailway()]);
     await this.nodes.stop();
+  }
+
+  async #stopRailway(): Promise<void> {
+    await Promise.all(this.#others.splice(0).map((each) => each.end('SIGTERM')));
   }
 }

@@ -7,6 +7,8 @@ import { connect, type Socket } from 'node:net';
 const HEAD_END = Buffer.from('\r\n\r\n');
 const EMPTY = Buffer.alloc(0);
 
+type Headers = Readonly<Record<string, string | number>>;
+
 export class HttpClient {
   readonly #host: string;
   readonly #all: Connection[] = [];
@@ -19,30 +21,25 @@ export class HttpClient {
   }
 
   /** Discards the body. @throws Error with the problem's reason unless the status is 2xx. */
-  async get(path: string): Promise<void> {
-    await this.#send(`GET ${path} HTTP/1.1\r\nhost: ${this.#host}\r\n\r\n`, false);
+  async get(path: string, headers?: Headers): Promise<void> {
+    await this.#send(this.#head('GET', path, headers), false);
   }
 
   /** @throws Error with the problem's reason unless the status is 2xx. */
-  async getJson<Result>(path: string): Promise<Result> {
-    return JSON.parse(
-      await this.#send(`GET ${path} HTTP/1.1\r\nhost: ${this.#host}\r\n\r\n`, true),
-    ) as Result;
+  async getJson<Result>(path: string, headers?: Headers): Promise<Result> {
+    return JSON.parse(await this.#send(this.#head('GET', path, headers), true)) as Result;
   }
 
   /** @throws Error with the problem's reason unless the status is 2xx. */
-  async post<Result>(path: string, headers: Readonly<Record<string, string>>, body: object): Promise<Result> {
+  async post<Result>(path: string, headers: Headers, body: object): Promise<Result> {
     const json = JSON.stringify(body);
-    const all = {
-      host: this.#host,
-      'content-type': 'application/json',
-      'content-length': Buffer.byteLength(json),
-      ...headers,
-    };
-    const head = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
-    return JSON.parse(
-      await this.#send(`POST ${path} HTTP/1.1\r\n${head.join('')}\r\n${json}`, true),
-    ) as Result;
+    const all = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(json), ...headers };
+    return JSON.parse(await this.#send(this.#head('POST', path, all) + json, true)) as Result;
+  }
+
+  #head(method: string, path: string, headers: Headers | undefined): string {
+    const lines = headers && Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+    return `${method} ${path} HTTP/1.1\r\nhost: ${this.#host}\r\n${lines?.join('') ?? ''}\r\n`;
   }
 
   close(): void {
