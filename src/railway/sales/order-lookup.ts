@@ -66,9 +66,12 @@ export async function searchOrders(
   const { train } = search;
   const runs: RunKey[] = [];
   const lines = onlyLine === undefined ? await tickets.lines(call) : [{ line: onlyLine }];
+  // A search of all trains skips the runs without orders. Its listing must then be as fresh as a read of the orders.
+  const listing =
+    train === undefined ? ({ ...call, read: call.read ?? 'linearizable', empty: 'mark' } as const) : call;
   await inParallel(lines, CONCURRENCY, async ({ line }) => {
-    for await (const summary of runsOfDay(tickets, line, search, call))
-      if (train === undefined || mayBeCalled(summary, train)) runs.push(summary.run);
+    for await (const summary of runsOfDay(tickets, line, search, listing))
+      if (train === undefined ? !summary.empty : mayBeCalled(summary, train)) runs.push(summary.run);
   });
   const matches = (order: ListedOrder): boolean =>
     'passenger' in search ? isOfDay(order, search) : hasBookingCode(order, search.code, search);
