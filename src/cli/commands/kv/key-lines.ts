@@ -4,7 +4,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { z } from 'zod';
 import { parseJson } from '../../../env/json.js';
 import { isServiceKey } from '../../../proto/keys.js';
-import { keyProblem, valueProblem } from '../../../proto/kv-txn.js';
+import { keyProblem, TTL_MS_MAX, valueProblem } from '../../../proto/kv-txn.js';
 import { checkedEncoding, decoderOf, EncodingError } from '../../../text/encoding.js';
 import { FILE_LIMITS, statedLimit } from '../../../text/file-limits.js';
 import { TextFileError } from '../../../text/text-file.js';
@@ -18,6 +18,9 @@ export interface KeyLine {
 
 const FORM =
   'a line must be {"key": TEXT, "value": TEXT or {"base64": TEXT}}, and may have a time in "expires"';
+
+/** An export of a key with the longest TTL must load on a machine whose clock is behind that of the cluster. */
+const CLOCK_TOLERANCE_MS = 86_400_000;
 
 const text = z
   .string()
@@ -36,14 +39,14 @@ const lineSchema = z.strictObject({
 });
 
 /** @throws TextFileError with the file and the line of the first fault */
-export async function* readKeyLines(path: string): AsyncGenerator<KeyLine> {
+export async function* readKeyLines(path: string, nowMs: number): AsyncGenerator<KeyLine> {
   const decoder = decoderOf(await encodingOf(path));
   let [number, rest] = [0, ''];
   function* parsed(lines: readonly string[]): Generator<KeyLine> {
     for (const line of lines) {
       number += 1;
       if (line.trim() === '') continue;
-      const result = parseLine(line);
+      const result = parseLine(line, nowMs);
       if (typeof result === 'string') throw new TextFileError(`${path}:${number}: ${result}`);
       yield result;
     }
@@ -59,22 +62,28 @@ export async function* readKeyLines(path: string): AsyncGenerator<KeyLine> {
 const isTooLong = (line: string): boolean => line.length > FILE_LIMITS.keyLine.max;
 
 /** @returns the key, or the fault of the line */
-function parseLine(line: string): KeyLine | string {
+function parseLine(line: string, nowMs: number): KeyLine | string {
   if (isTooLong(line)) return statedLimit(FILE_LIMITS.keyLine);
   const json = parseJson(line);
   if (json === undefined) return `this is not complete JSON: ${FORM}`;
-  const { data } = lineSchema.safeParse(json);
+  const { data, error } = lineSchema.safeParse(json);
+  if (error?.issues.every(({ path }) => path[0] === 'expires'))
+    return '"expires" must be a time with seconds and a zone, such as "2030-01-31T08:00:00Z", or null';
   if (data === undefined) return FORM;
   const { key, value, expires } = data;
   if (isServiceKey(key)) return 'keys that begin with railkv/ belong to the services: remove the line';
   const problem = keyProblem(key) ?? valueProblem('value', value);
   if (problem !== undefined) return `${problem.field} ${problem.message}`;
-  return { key, value, expiresMs: expires ? Date.parse(expires) : undefined };
+  const expiresMs = expires ? Date.parse(expires) : undefined;
+  if (expiresMs !== undefined && expiresMs > nowMs + TTL_MS_MAX + CLOCK_TOLERANCE_MS)
+    return `"expires" is ${expires}, but a TTL may be at most 400 days: remove the field to make the key permanent`;
+  return { key, value, expiresMs };
 }
 
 async function encodingOf(path: string): Promise<string> {
   try {
-    if (statSync(path).isFile()) return await checkedEncoding(createReadStream(path), { path });
+    if (path !== '-' && statSync(path).isFile())
+      return await checkedEncoding(createReadStream(path), { path });
   } catch (error) {
     if (error instanceof EncodingError) throw new TextFileError(`${path}:${error.line}: ${error.message}`);
     throw new TextFileError(`${path} cannot be read: ${whyUnreadable(error)}`);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { TTL_MS_MAX } from '../../../proto/kv-txn.js';
 import { each, FakeTerminal, runWith } from '../../testing/fakes.js';
 
 const NOW = new FakeTerminal().time;
@@ -32,6 +33,12 @@ it('an import writes what an export has printed, except expired keys', async () 
   );
 });
 
+it('an import accepts the longest TTL from a cluster whose clock is ahead', async () => {
+  const expires = new Date(NOW + TTL_MS_MAX + 60_000).toISOString();
+  const { written } = await importOf(JSON.stringify({ key: 'a', value: '', expires }));
+  expect(written).toEqual([['a', Buffer.of(), TTL_MS_MAX]]);
+});
+
 it('an import reads a file as Windows saves it, and the last line of a key wins', async () => {
   const text = '\ufeff{"key":"a","value":"1"}\r\n\r\n{"key":"a","value":"ü"}';
   for (const encoding of ['utf8', 'utf16le'] as const)
@@ -43,6 +50,8 @@ it('an import reads a file as Windows saves it, and the last line of a key wins'
 it.each([
   ['a truncated line', '{"key":"b","val', 'not complete JSON'],
   ['a misspelt field', '{"key":"b","value":"","expire":null}', 'a line must be'],
+  ['a date without a time', '{"key":"b","value":"","expires":"2030-01-01"}', '"expires" must be a time'],
+  ['an expiry beyond the longest TTL', '{"key":"b","value":"","expires":"9999-12-31T00:00:00Z"}', '400 days'],
   ['bad base64', '{"key":"b","value":{"base64":"?"}}', 'a line must be'],
   ['a key of the services', '{"key":"railkv/b","value":""}', 'belong to the services'],
   ['a large value', `{"key":"b","value":"${'v'.repeat(70_000)}"}`, 'value '],
@@ -52,4 +61,9 @@ it.each([
   const { code, stderr, written } = await importOf(Buffer.from(`{"key":"a","value":""}\n${line}`, 'latin1'));
   expect([code, written]).toEqual([EXIT.usage, []]);
   expect(stderr).toMatch(new RegExp(`keys.jsonl:2: .*${cause}`));
+});
+
+it('an import of standard input says that it needs a file', async () => {
+  const { code, stderr } = await runWith(['kv', 'import', '-'], {});
+  expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining('save the lines first')]);
 });

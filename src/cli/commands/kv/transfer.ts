@@ -68,9 +68,10 @@ export function addImport(kv: Command, cli: Cli): void {
 async function importKeys(invocation: Invocation, file: string): Promise<Result> {
   const { terminal, call } = invocation;
   const { readKeyLines } = await import('./key-lines.js'); // Its libraries would slow the start of every kv command.
+  const startMs = terminal.now();
   const onChecked = countingProgress(terminal, 'checked');
   let checked = 0;
-  for await (const _ of readKeyLines(file)) onChecked(++checked);
+  for await (const _ of readKeyLines(file, startMs)) onChecked(++checked);
 
   const { kv } = await invocation.client();
   const onProgress = countingProgress(terminal, 'imported');
@@ -92,7 +93,7 @@ async function importKeys(invocation: Invocation, file: string): Promise<Result>
     batch.clear();
     bytes = 0;
   };
-  for await (const line of readKeyLines(file)) {
+  for await (const line of readKeyLines(file, startMs)) {
     batch.set(line.key, line);
     bytes += line.value.length;
     if (batch.size === BATCH_KEYS || bytes >= BATCH_BYTES) await write();
