@@ -39,6 +39,16 @@ it('an import accepts the longest TTL from a cluster whose clock is ahead', asyn
   expect(written).toEqual([['a', Buffer.of(), TTL_MS_MAX]]);
 });
 
+it('an import leaves out a key whose last line has expired, however far before that its other lines are', async () => {
+  const lines = [
+    { key: 'a', value: 'old' },
+    ...Array.from({ length: 600 }, (_, n) => ({ key: `k${n}`, value: '' })),
+    { key: 'a', value: 'new', expires: new Date(NOW - 1).toISOString() },
+  ];
+  const { stdout } = await importOf(lines.map((line) => JSON.stringify(line)).join('\n'));
+  expect(stdout).toBe('imported 600 keys, and left out 1 that had expired\n');
+});
+
 it('an import reads a file as Windows saves it, and the last line of a key wins', async () => {
   const text = '\ufeff{"key":"a","value":"1"}\r\n\r\n{"key":"a","value":"ü"}';
   for (const encoding of ['utf8', 'utf16le'] as const)

@@ -71,18 +71,21 @@ async function importKeys(invocation: Invocation, file: string): Promise<Result>
   const startMs = terminal.now();
   const onChecked = countingProgress(terminal, 'checked');
   let checked = 0;
-  for await (const _ of readKeyLines(file, startMs)) onChecked(++checked);
+  /** The keys whose last line has expired. Their earlier lines must not be written either. */
+  const expired = new Set<string>();
+  for await (const { key, expiresMs = Infinity } of readKeyLines(file, startMs)) {
+    if (expiresMs <= startMs) expired.add(key);
+    else expired.delete(key);
+    onChecked(++checked);
+  }
 
   const { kv } = await invocation.client();
   const onProgress = countingProgress(terminal, 'imported');
-  let [imported, expired, bytes] = [0, 0, 0];
+  let [imported, bytes] = [0, 0];
   const put = async ({ key, value, expiresMs }: KeyLine): Promise<void> => {
-    const leftMs = expiresMs === undefined ? undefined : expiresMs - terminal.now();
-    if (leftMs !== undefined && leftMs <= 0) {
-      expired += 1;
-      return;
-    }
-    const ttl = leftMs && { ttlMs: Math.min(TTL_MS_MAX, Math.max(TTL_MS_MIN, leftMs)) };
+    const ttl = expiresMs !== undefined && {
+      ttlMs: Math.min(TTL_MS_MAX, Math.max(TTL_MS_MIN, expiresMs - terminal.now())),
+    };
     await kv.put(key, value, { ...call, ...ttl });
     onProgress(++imported);
   };
@@ -94,14 +97,15 @@ async function importKeys(invocation: Invocation, file: string): Promise<Result>
     bytes = 0;
   };
   for await (const line of readKeyLines(file, startMs)) {
+    if (expired.has(line.key)) continue;
     batch.set(line.key, line);
     bytes += line.value.length;
     if (batch.size === BATCH_KEYS || bytes >= BATCH_BYTES) await write();
   }
   await write();
   return {
-    human: `imported ${keys(imported)}${expired === 0 ? '' : `, and left out ${expired} that had expired`}\n`,
-    json: { imported, expired },
+    human: `imported ${keys(imported)}${expired.size === 0 ? '' : `, and left out ${expired.size} that had expired`}\n`,
+    json: { imported, expired: expired.size },
   };
 }
 
