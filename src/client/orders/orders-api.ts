@@ -126,7 +126,7 @@ export interface OrdersApi {
 
   /**
    * Cancels an order that has not been paid, or that is on the waitlist, with all its legs or choices.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD, HOLD_EXPIRED or ALREADY_CANCELLED.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED.
    */
   cancel(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
 
