@@ -9,6 +9,8 @@
  */
 import type { Order, RailkvClient } from '../../../src/client/index.js';
 import { RailkvError } from '../../../src/proto/errors.js';
+import { changedFrom } from '../../../src/railway/sales/booking/links.js';
+import { payerLink } from '../../../src/rules/orders/order-links.js';
 import { BookingOffice, refusalOf, ride } from '../../node/booking-office.js';
 import { ALICE } from '../order-services.js';
 import { SeededRandom } from '../seeded-random.js';
@@ -25,6 +27,8 @@ const WRITES = {
 /** The group of the buyers' lists, and those of the two lines. */
 const GROUPS = [1, 2, 3];
 const TIMEOUT_MS = 500;
+/** The outbox delivers a failed task again within this time. */
+const REDELIVERY_MS = 130_000;
 
 export async function simulateInterruptions(
   seed: number,
@@ -81,6 +85,9 @@ class Trial {
     writes = Number.NaN;
     await Promise.all([...calls, this.#outage]);
     await office.pass(this.#outage === undefined ? 3_000 : 8_000);
+    // The transfer of the old fare may have timed out during the outage.
+    if (this.#outage !== undefined && (await ordersInRuns(second)).some(awaitsTransfer))
+      await office.pass(REDELIVERY_MS);
     await this.#check(second, prepared);
   }
 
@@ -130,6 +137,9 @@ class Trial {
     throw new PropertyViolation(property, `after ${this.#story}, ${fact}`);
   }
 }
+
+const awaitsTransfer = (order: Order): boolean =>
+  order.state === 'held' && changedFrom(order) !== undefined && payerLink(order) !== undefined;
 
 /** Runs `after` between each write of the client and its result. */
 function afterEachWrite(client: RailkvClient, after: () => Promise<void>): void {

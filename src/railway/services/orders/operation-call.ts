@@ -34,6 +34,12 @@ export function operationCall(clock: Pick<Clock, 'monotonicMs'>, call: CallOptio
   };
 }
 
+/** @throws RailkvError DEADLINE_EXCEEDED if the operation has only the 1 ms left that `timeoutMs` never falls below. */
+export function checkDeadline({ timeoutMs }: OperationCall): void {
+  if (timeoutMs <= 1)
+    throw new RailkvError('DEADLINE_EXCEEDED', 'the deadline passed before the seats were held');
+}
+
 /** Whether the error is a final refusal, after which a retry would fail too. */
 export const isRefusal = (error: unknown): error is RailkvError =>
   error instanceof RailkvError && error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED';

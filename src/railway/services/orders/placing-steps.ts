@@ -24,7 +24,7 @@ import type { WantedSeats } from '../rooms/waitlist.js';
 import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, entryOf, type OrderToList, ordersOf, type Page } from './buyer-orders.js';
 import { checkLimits } from './limits.js';
-import { finishStep, isRefusal, type OperationCall } from './operation-call.js';
+import { checkDeadline, finishStep, isRefusal, type OperationCall } from './operation-call.js';
 import { faresOf, hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 import type { Pricing } from './pricing.js';
 import { allowsPurchase, type RunPlans, stopOf } from './run-plans.js';
@@ -267,6 +267,8 @@ export class PlacingSteps {
     terms: HoldTerms & { readonly room: number },
     call: OperationCall,
   ): Promise<Order | undefined> {
+    // A hold that is sent too late would have an unknown outcome, and would be repeated although its limits are out of date.
+    checkDeadline(call);
     // The first attempt keeps the caller's deadline, so that the caller learns in time why a line takes no orders.
     const first = { ...call };
     call.detach();
