@@ -35,7 +35,8 @@ const SIM = 'node dist/test/sim/main.js';
 const DEMO = 'node dist/test/rig/main.js';
 const HISTORY = 'node dist/test/history/main.js';
 const BENCH = 'node dist/bench/main.js';
-const VITEST = 'RAILKV_CI=1 npx vitest run';
+/** The verbose reporter prints the cause of a failure immediately, and not only at the end of a long job. */
+const VITEST = 'RAILKV_CI=1 NO_COLOR=1 npx vitest run --reporter verbose';
 
 const src = (...folders: string[]): string[] => folders.map((folder) => `src/${folder}`);
 
@@ -150,7 +151,7 @@ const LONG_TESTS: readonly (readonly [
       'package',
       'examples/',
     ],
-    ['README.md', ...docs('tutorial', 'client', 'grpc', 'security')],
+    ['README.md', ...docs('tutorial', 'client', 'reference/client', 'grpc', 'notifications', 'security')],
   ],
   ['web', 'test/web/', [...WEB, 'docs/openapi'], docs('http', 'keys', 'metrics')],
   ['bench', 'bench/', []],

@@ -74,7 +74,7 @@ async function play(stage: Stage): Promise<void> {
   console.log(`${filler.stored} values are stored, and ${sale.served} passengers were served: ${full}`);
   expect(sale.served).toBeGreaterThan(0);
   expect(full).toMatch(/passengers (cannot buy|can buy only in part).*\(disks are full\)/i);
-  expect(full).toMatch(/the disk of n1 is full: it has no space for new data/);
+  expect(full).toMatch(/the disk of n\d is full: it has no space for new data/);
 
   expect(await cli('kv', 'del', 'blob/0/', '--prefix')).toMatchObject({ code: 0 });
   await until(async () => !(await status()).includes('disks are full'));

@@ -87,7 +87,7 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
       const buy = await block('Sales/Buy', await lineGroup());
       const order = await printed('sh', '-ec', buy);
       expect(JSON.parse(order)).toMatchObject({ reference: `jinghu/G1/${DATE}/trip-1`, state: 'sold' });
-      expect(await printed('sh', '-ec', buy)).toBe(order);
+      expect(JSON.parse(await printed('sh', '-ec', buy))).toEqual({ ...JSON.parse(order), replayed: true });
       const { err } = await run('sh', '-ec', put.replace('greeting', '')).ended;
       expect(err).toMatch(/InvalidArgument.*google.rpc.ErrorInfo.*"field": "key"/s);
       expect(err).toContain('"domain": "railkv"');

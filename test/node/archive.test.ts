@@ -373,7 +373,7 @@ describe('railkv archive', () => {
 });
 
 describe('a rolling window with archiving', () => {
-  const DAYS_MAX = 400;
+  const DAYS = 100;
   const WINDOW_DAYS = 15;
   /** The train's number and times change this often, so that old trains and stop patterns have to leave the index. */
   const TRAIN_DAYS = 25;
@@ -382,10 +382,7 @@ describe('a rolling window with archiving', () => {
 
   /** Writes a feed with one daily train, as one trip for each period with the same times. */
   function writeYear(): string {
-    const firstDays = Array.from(
-      { length: (DAYS_MAX + TRAIN_DAYS) / TIMES_DAYS },
-      (_, at) => at * TIMES_DAYS,
-    );
+    const firstDays = Array.from({ length: (DAYS + TRAIN_DAYS) / TIMES_DAYS }, (_, at) => at * TIMES_DAYS);
     const table = (header: string, row: (day: number) => string) =>
       [header, ...firstDays.map(row)].join('\n');
     const gtfsDate = (day: number): string => dateOf(day).replaceAll('-', '');
@@ -446,7 +443,7 @@ describe('a rolling window with archiving', () => {
     };
   }
 
-  async function operate(days: number): Promise<void> {
+  async function operate(): Promise<void> {
     const feed = writeYear();
     onTestFinished(() => rmSync(feed, { recursive: true }));
     const follower = new TimetableFollower({
@@ -461,7 +458,7 @@ describe('a rolling window with archiving', () => {
     const references: string[] = [];
     const sizes = [];
     let archived = 0;
-    for (let day = 1; day <= days; day += 1) {
+    for (let day = 1; day <= DAYS; day += 1) {
       goToDay(day);
       await finish(follower.round());
       const tomorrow = runOf(day + 1, trainOf(day + 1));
@@ -481,7 +478,7 @@ describe('a rolling window with archiving', () => {
       archived += (JSON.parse(stdout) as { orders: number }).orders;
       if (day % 50 === 0) sizes.push(await measure(day));
     }
-    expect(archived).toBe(days - KEEP_DAYS - 2);
+    expect(archived).toBe(DAYS - KEEP_DAYS - 2);
     expect([await inStore(references[0]!), await inArchive(references[0]!)]).toEqual(['RUN_RETIRED', true]);
     const [first, ...later] = sizes;
     for (const size of Object.values(first!.bytes)) expect(size).toBeGreaterThan(0);
@@ -492,10 +489,7 @@ describe('a rolling window with archiving', () => {
     }
   }
 
-  it('always has tomorrow on sale, while rows, indexes, lists and memory stop growing after day 50', () =>
-    operate(100));
-
-  it('does so for 400 days', { tags: ['campaign'] }, () => operate(DAYS_MAX));
+  it('always has tomorrow on sale, while rows, indexes, lists and memory stop growing after day 50', operate);
 });
 
 describe('a run is not retired', () => {

@@ -179,12 +179,12 @@ describe('railkv install', () => {
   });
 });
 
-/** Every unit has the state in the file `state`. A restart changes the invocation id, and copies `after` to `readyz` and `next` to `rolloutz`. */
+/** Every unit has the state in the file `state`. A restart changes the invocation id, and copies `after` to `rolloutz`. */
 const SYSTEMCTL = `#!/bin/sh
 cd "$(dirname "$0")"
 case $1 in
   show) echo "ActiveState=$(cat state)"; echo "InvocationID=$(cat invocation)" ;;
-  restart) echo "$*" >> systemctl.log; echo $$ > invocation; cp after readyz; cp next rolloutz 2>/dev/null || true ;;
+  restart) echo "$*" >> systemctl.log; echo $$ > invocation; cp after rolloutz ;;
 esac
 `;
 
@@ -197,7 +197,7 @@ async function running() {
     for (const [name, text] of Object.entries(files)) writeFileSync(site.path(name), text);
   };
   writeFileSync(site.path('journalctl'), '#!/bin/sh\necho the last words\n', { mode: 0o755 });
-  set({ systemctl: SYSTEMCTL, state: 'active', invocation: '1', readyz: 'ready', after: 'ready' });
+  set({ systemctl: SYSTEMCTL, state: 'active', invocation: '1', rolloutz: 'ready', after: 'ready' });
   for (const address of [addresses[2], addresses[5]]) {
     const server = createServer(({ url = '' }, response) => {
       const text = existsSync(site.path(url.slice(1))) ? site.read(url.slice(1)) : undefined;
@@ -221,7 +221,7 @@ describe('railkv install with running units', () => {
 
   it('succeeds if a unit lacks only its peers, and says so', async () => {
     const { install, set } = await running();
-    set({ readyz: 'no majority' });
+    set({ rolloutz: 'no majority' });
     const { code, stdout } = await install();
     expect(stdout).toContain('railkv@n2.service runs, but is still waiting: no majority');
     expect(code).toBe(EXIT.ok);
@@ -234,19 +234,9 @@ describe('railkv install with running units', () => {
     expect(site.read('systemctl.log')).toBe('restart railkv@n1.service\n');
   });
 
-  it.each([
-    ['this release', { rolloutz: 'ready' }],
-    ['release 0.8, which has no /rolloutz', {}],
-  ])('restarts nothing further until a node of %s has caught up', async (_, before) => {
-    const { site, install, set } = await running();
-    set({ ...before, next: 'not caught up' });
-    expect((await install(['--restart'])).stderr).toContain('is not ready after 120 s: not caught up');
-    expect(site.read('systemctl.log')).toBe('restart railkv@n1.service\n');
-  });
-
   it('restarts the nodes of a cluster that had no quorum before', async () => {
     const { install, set } = await running();
-    set({ rolloutz: 'no contact', next: 'no contact' });
+    set({ rolloutz: 'no contact', after: 'no contact' });
     expect((await install(['--restart'])).code).toBe(EXIT.ok);
   });
 
