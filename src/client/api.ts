@@ -559,7 +559,7 @@ export interface ClusterApi {
    * @param options.onProgress Called whenever the status text of the change (`doing`) differs from that of the previous poll.
    * @param options.route The group's route, if known. It saves a lookup and may be out of date.
    * @throws RailkvError CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NOT_A_MEMBER, ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID,
-   *   NODE_STATE_CONFLICT, SPLIT_KEY_INVALID, GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep waiting.
+   *   NODE_STATE_CONFLICT, SPLIT_KEY_INVALID, SPLIT_IMPOSSIBLE, GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep waiting.
    *   CHANGE_SUPERSEDED means that the request was recorded and then cancelled, superseded or timed out.
    */
   changeGroup(

@@ -16,7 +16,7 @@ import type { Blocker } from './on-sale.js';
 import { stoppedGroups } from './possible-losses.js';
 import type { Problem } from './problem.js';
 import { needsServices, type SalesView } from './sales.js';
-import type { ServiceView } from './services.js';
+import { awaitedServices, type ServiceView } from './services.js';
 
 export interface Availability {
   /** `unknown` means that nothing is known to stop all sales, but no ticket on sale was seen either. */
@@ -76,6 +76,11 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>
     problems.map(({ kind }) => texts[kind]).find((text) => text !== undefined);
 
+  const [awaited] = awaitedServices(view) ?? [];
+  if (awaited !== undefined && (groups.length === 0 || working.length > 0)) {
+    const summary = `passengers may be unable to buy, because ${awaited.message}`;
+    return { canBuy: 'unknown', singlePointsOfFailure: [], summary };
+  }
   const { finding } = view;
   const stopped =
     groups.length > 0 && working.length === 0

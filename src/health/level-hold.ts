@@ -4,6 +4,7 @@ import { LEVEL_HOLD_KEY } from '../rules/cluster/level-hold.js';
 import { clusterLevel, type NodeView } from './cluster-view.js';
 import { unlessFailed } from './optional-check.js';
 import type { Problem } from './problem.js';
+import type { ServiceView } from './services.js';
 
 /** Returns undefined if the hold cannot be read, because that fault is reported elsewhere. */
 export async function isLevelHeld({ kv }: RailkvClient, call: CallOptions): Promise<boolean | undefined> {
@@ -20,17 +21,23 @@ export function pendingLevel(nodes: readonly NodeView[]): number | undefined {
 
 export function levelHoldNotes(view: {
   readonly nodes: readonly NodeView[];
+  readonly services: readonly ServiceView[];
   readonly levelHeld?: boolean | undefined;
 }): Problem[] {
   if (view.levelHeld !== true) return [];
   const pending = pendingLevel(view.nodes);
   const although = pending === undefined ? '' : `, although every node supports level ${pending}`;
+  const older = view.services.flatMap(({ address, status }) => (status && !status.version ? address : []));
+  const first =
+    pending === undefined || older.length === 0
+      ? ''
+      : `upgrade the services at ${older.join(', ')} first; then, `;
   return [
     {
       kind: 'level-held',
       subject: 'cluster',
       message: `the cluster level is held at ${clusterLevel(view.nodes) ?? 'its present value'}${although}`,
-      next: 'to keep an upgrade and enable its features: railkv level release',
+      next: `${first}to keep an upgrade and enable its features: railkv level release`,
     },
   ];
 }

@@ -30,7 +30,7 @@ export const tryServices = (clusterId: string): string =>
 
 /** Returns the next step for a cluster in which no process runs the order or the payment service. */
 export const startServices = (clusterId: string): string =>
-  `start railkv services (docs/operations.md#services); if it has exited, the end of its log has the cause; for a trial with sample fares and a test bank: ${tryServices(clusterId)}`;
+  `start railkv services (docs/operations.md#services); if it has exited, or runs without being connected, the end of its log has the cause; for a trial with sample fares and a test bank: ${tryServices(clusterId)}`;
 
 /** A task that waits this long with no service connected is a problem, because a running service picks it up within seconds. */
 const UNATTENDED_MS = 60_000;

@@ -17,6 +17,7 @@ import { declaredLost, refusedNodes } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
 import { clocksOfMostNodes, nodeFaultProblems } from './node-faults.js';
 import { oldCopyProblems } from './old-copies.js';
+import { withEarlyUpgrade } from './older-release.js';
 import { outboxProblems } from './outbox.js';
 import { overloadNotes } from './overload.js';
 import type { PlacementStatus } from './placement.js';
@@ -70,20 +71,21 @@ const NOTES: readonly string[] = [
  */
 export const needsAttention = ({ kind }: { readonly kind: string }): boolean => !NOTES.includes(kind);
 
-export const problemsOf = (view: SalesView, placement?: PlacementStatus): Problem[] => [
-  ...nodeProblems(view, placement),
-  ...stalledProblems(view, placement?.replication),
-  ...salesProblems(view),
-  ...gatewayCredentialProblems(view),
-  ...withdrawalProblems(view),
-  ...auditLogProblems(view),
-  ...erasureProblems(view),
-  ...outboxProblems(view),
-  ...backupProblems(view),
-  ...overloadNotes(view),
-  ...levelHoldNotes(view),
-  ...replicationNotes(placement?.replication),
-];
+export const problemsOf = (view: SalesView, placement?: PlacementStatus): Problem[] =>
+  withEarlyUpgrade(view.nodes, [
+    ...nodeProblems(view, placement),
+    ...stalledProblems(view, placement?.replication),
+    ...salesProblems(view),
+    ...gatewayCredentialProblems(view),
+    ...withdrawalProblems(view),
+    ...auditLogProblems(view),
+    ...erasureProblems(view),
+    ...outboxProblems(view),
+    ...backupProblems(view),
+    ...overloadNotes(view),
+    ...levelHoldNotes(view),
+    ...replicationNotes(placement?.replication),
+  ]);
 
 /**
  * Returns the problems for the screen of `railkv start`. A backlog in the outbox is left out if services are connected, because they
@@ -102,7 +104,7 @@ export function problemsAtStart(view: SalesView, notStarted: Problem | undefined
 /** Returns the problems of nodes and groups. */
 export function nodeProblems(view: ClusterView, placement?: PlacementStatus): Problem[] {
   const remedies = new Remedies(view, placement);
-  return [
+  return withEarlyUpgrade(view.nodes, [
     ...oldCopyProblems(view, remedies),
     ...recoveryConflicts(view),
     ...groupProblems(view, remedies),
@@ -117,7 +119,7 @@ export function nodeProblems(view: ClusterView, placement?: PlacementStatus): Pr
     ...view.nodes.flatMap(loweredConnections),
     ...view.nodes.flatMap(nodeCredentialProblems),
     ...versions(view.nodes),
-  ];
+  ]);
 }
 
 function silentNodes(view: ClusterView, remedies: Remedies): Problem[] {

@@ -161,6 +161,22 @@ describe('railkv status', () => {
     expect(code).toBe(EXIT.ok);
   });
 
+  it('does not report the services as missing because a restarted node lists none yet', async () => {
+    const apis = apisOf({ processes: {} });
+    const nodeStatus = async (id: string) => {
+      const node = sampleNode(id, [], id === 'n1' ? { uptimeMs: 1_000 } : {});
+      return { ...node, owed: { ...node.owed, followers: id === 'n1' ? 0 : 1 } };
+    };
+    const describe = async () => ({ ...sampleCluster, sales: 'paid' as const, services: [] });
+    const { stdout, code } = await runWith(['status'], {
+      ...apis,
+      cluster: { ...apis.cluster, describe, nodeStatus },
+    });
+    expect(stdout).toContain('the services have not connected to it yet');
+    expect(stdout).not.toContain('cannot buy');
+    expect(code).toBe(EXIT.attention);
+  });
+
   it.each<[string, string, Shop]>([
     ['no-order-service', 'the sales mode is paid', { processes: {} }],
     ['no-order-service', 'a:1 runs only notifications', { processes: { 'a:1': running('notifications') } }],

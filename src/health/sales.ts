@@ -24,6 +24,7 @@ import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
 import {
   askDisconnected,
   askServices,
+  awaitedServices,
   classifyLostNodes,
   isMissing,
   isServed,
@@ -127,9 +128,9 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
   kind === 'room-after-departure';
 
 export const salesProblems = (view: SalesView): Problem[] => [
-  ...missingServices(view),
+  ...(awaitedServices(view) ?? missingServices(view)),
   ...withSalesStop(view, serviceProblems(view.services)),
-  ...missingProcesses(view.nodes, view.services),
+  ...(awaitedServices(view) ? [] : missingProcesses(view.nodes, view.services)),
   ...jobProblems(view.nodes, view.jobs),
   ...unstartedBackup(view.nodes),
   ...view.services.flatMap((each) => serviceCredentialProblems(each, clusterTimeMs(view))),

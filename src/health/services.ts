@@ -71,6 +71,29 @@ export function classifyLostNodes(service: ServiceView, view: ClusterView): Serv
   return { ...service, status: { ...status, faults } };
 }
 
+/** A service process subscribes at a restarted node within this time. */
+const SUBSCRIBING_MS = 10_000;
+
+/**
+ * The list of service processes comes from one node. Returns a problem if that list is empty only because the node has just started,
+ * as the consumers at the other nodes show.
+ */
+export function awaitedServices({
+  cluster: { services, answeredBy },
+  nodes,
+}: ClusterView): Problem[] | undefined {
+  const isNew = nodes.some(
+    ({ node, status }) =>
+      node.nodeId === answeredBy && status !== undefined && status.uptimeMs < SUBSCRIBING_MS,
+  );
+  const isServedElsewhere = nodes.some(
+    ({ node, status }) => node.nodeId !== answeredBy && (status?.owed?.followers ?? 0) > 0,
+  );
+  if (services.length > 0 || !isNew || !isServedElsewhere) return undefined;
+  const message = `${answeredBy} has just started, and the services have not connected to it yet`;
+  return [{ kind: 'node-connecting', subject: answeredBy, message, next: 'check again in a few seconds' }];
+}
+
 /** Whether a process that responded runs the service. */
 export const isServed = (services: readonly ServiceView[], name: string): boolean =>
   services.some(({ status }) => status?.services.includes(name));

@@ -6,6 +6,7 @@ import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
 import { addExamples, type Cli } from '../cli.js';
 import { agree } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
+import { refuseOlderRelease } from '../older-release.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 
 export function addLevel(parent: Command, cli: Cli): void {
@@ -37,6 +38,11 @@ function addRelease(level: Command, cli: Cli) {
 
 async function holdLevel(invocation: Invocation): Promise<Result> {
   const { call, colours } = invocation;
+  await refuseOlderRelease(
+    invocation,
+    'its upgrade cannot be taken back',
+    'save a snapshot with that release instead',
+  );
   const client = await invocation.client();
   const changed = !(await isHeld(invocation));
   if (changed) await client.kv.put(LEVEL_HOLD_KEY, 'held', call);

@@ -8,6 +8,7 @@ import { trustOption } from '../../text/trust-command.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
+import { refuseOlderRelease } from '../older-release.js';
 import { clusterOptions } from '../options.js';
 
 const LINES_SHOWN = 10;
@@ -44,7 +45,7 @@ export function addSales(parent: Command, cli: Cli): void {
       'railkv sales --trusted-agencies north south',
       'railkv sales --forget-fares huning',
     ],
-    `${SALES_MODES.map((mode) => `${mode.padEnd(6)}  ${MEANING[mode]}`).join('\n')}
+    `${SALES_MODES.map((mode) => `  ${mode.padEnd(6)}  ${MEANING[mode]}`).join('\n')}
 
 In every mode, a line with fares sells only at its price, and a buyer who pays is notified. The exception is a sale with --no-price,
 which needs the role seller, service or operator, or a trusted agency. An order service records the lines that its fares cover. Before
@@ -85,6 +86,8 @@ async function run(
   trusted: readonly string[] | undefined,
 ): Promise<Result> {
   if (wanted === undefined && trusted !== undefined) refuseModeAsAgency(trusted);
+  if (trusted !== undefined)
+    await refuseOlderRelease(invocation, 'it cannot store the list', 'list the agencies after the upgrade');
   const client = await invocation.client();
   const lines = await client.tickets.lines(invocation.call);
   if (forget !== undefined && !lines.some(({ line }) => line === forget))

@@ -54,8 +54,20 @@ const rowOf = (text: string, node: string): string =>
   text.split('\n').find((line) => line.startsWith(`${node} `)) ?? '';
 
 describe('railkv status during a rolling upgrade', () => {
+  const beside = (n1: object, level: number): FakeApis =>
+    clusterOf({ nodes: {}, status: { n1: { level, ...n1 }, n2: { level }, n3: { level } } });
+
+  it('advises one stop, and no rolling upgrade, beside a release before 0.9', async () => {
+    const { code, stdout } = await runWith(['status', '-o', 'json'], beside({ level: 32 }, 28));
+    expect(JSON.parse(stdout)).toMatchObject({
+      problems: [{ subject: 'n1', next: expect.stringContaining('stop all other processes and all nodes') }],
+      notes: [],
+    });
+    expect(code).toBe(EXIT.attention);
+  });
+
   it.each([{ version: '0.2.0' }, { level: 99 }])('notes a node with %o, and exits with 0', async (n1) => {
-    const apis = clusterOf({ nodes: {}, status: { n1 } });
+    const apis = beside(n1, 31);
     const ran = await runWith(['status'], apis);
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout).toContain('note: nodes run different versions');

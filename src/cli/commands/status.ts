@@ -120,6 +120,7 @@ export function statusJson(
     serviceProcesses: view.services.map(({ address, status }) => ({
       address,
       services: status === undefined ? null : [...status.services],
+      version: status?.version ?? null,
       credentials: credentialsJson(status?.credentials),
     })),
     owed: { ...outboxStatsOf(view) },
@@ -158,7 +159,8 @@ const migratingGroups = (groups: readonly GroupView[]): number[] =>
 function salesOf({ cluster: { sales }, services }: SalesView): string {
   if (sales === 'open' && services.length === 0) return '';
   const processes = services.map(
-    ({ address, status }) => `services at ${address}: ${status?.services.join(', ') ?? 'unreachable'}\n`,
+    ({ address, status }) =>
+      `services at ${address}: ${status ? `${status.services.join(', ')} (version ${status.version ?? 'before 0.10'})` : 'unreachable'}\n`,
   );
   return `sales mode ${sales}\n${processes.join('')}`;
 }

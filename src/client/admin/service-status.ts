@@ -11,10 +11,11 @@ export async function serviceStatus(
   address: string,
   deadline: Deadline,
 ): Promise<ServiceStatus> {
-  const { services, faults, certificateUntilMs, credentials, faresHash, freeAlone, withdrawn } =
+  const { services, faults, certificateUntilMs, credentials, faresHash, freeAlone, withdrawn, version } =
     await transport.unary(address, MONITORING.serviceStatus, {}, deadline.attempt(metadata));
   return {
     services,
+    ...(version !== '' && { version }),
     ...(certificateUntilMs > 0 && { certificateUntilMs }),
     ...withdrawnFromWire(withdrawn),
     ...(credentials && { credentials: credentialReportFrom(credentials) }),

@@ -407,6 +407,8 @@ export interface ScrubProgress {
 export interface ServiceStatus {
   /** The services that the process runs: any of `orders`, `payments` and `notifications`. */
   readonly services: readonly string[];
+  /** The release that the process runs. Absent before 0.10. */
+  readonly version?: string;
   /** The faults that exist at this moment. */
   readonly faults: readonly ServiceFault[];
   /** When the process's certificate expires, in milliseconds since the epoch. Absent if it has none. */

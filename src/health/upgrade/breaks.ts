@@ -3,7 +3,7 @@
  *
  * - CHANGELOG.md must have each entry as the paragraph `- **TITLE** GAIN **Step:** STEP`. `test/breaks.test.ts` checks that.
  * - The check of the public surface accepts only the differences that an entry lists in `surface`.
- * - `railkv doctor` names the entries that concern a cluster. The compiler requires a check for each in `cli/commands/upgrade-checks.ts`.
+ * - `railkv doctor` names the entries that concern a cluster, in this order, so those that stop a process come first. The compiler requires a check for each in `cli/commands/upgrade-checks.ts`.
  */
 
 export interface Break {
@@ -27,6 +27,18 @@ const removedTypes = (names: string): string[] =>
   removed(names.split(' ').map((name) => `railkv/client type ${name}`));
 
 export const BREAKS = {
+  floor: {
+    title:
+      'A release before 0.9 upgrades with one stop, and an outbox consumer must state level 31 or higher.',
+    gain: 'An old service could mark a task as done without doing it.',
+    step: 'Follow docs/upgrading.md#upgrading-from-a-release-before-09, also if the level is held below 31. In your own consumer of `Owed/Follow`, set `FollowRequest.level`.',
+  },
+  'named-encodings': {
+    title:
+      'A file without a byte order mark is read as UTF-8 unless its encoding is named, and a UTF-8 file is refused if another one is named.',
+    gain: 'No guess decides how a station or a fare is spelled.',
+    step: 'Before the upgrade, convert each file that `railkv doctor` names, and check your feeds, as docs/upgrading.md#files-that-are-not-utf-8 describes.',
+  },
   'node-26': {
     title: 'railkv and its SDK need Node.js 26.',
     gain: 'Node.js 20 gets no security fixes.',
@@ -35,12 +47,12 @@ export const BREAKS = {
   'lines-with-fares': {
     title: 'A line with fares sells nothing without a price, in any sales mode.',
     gain: 'A buyer could get a free ticket at a node.',
-    step: 'Before the upgrade, replace `tickets.buy`, `hold`, `confirm` and `Sales/Buy` on such lines with `orders.place`, or pass `noPrice` with the role seller, operator or service.',
+    step: 'Before the upgrade, replace `tickets.buy`, `hold`, `confirm` and `Sales/Buy` on such lines with `orders.place`, or pass `noPrice` as a seller, an operator, a service or a trusted agency.',
   },
   'trusted-agencies': {
     title: 'An agency sells without a payment only if it is listed.',
     gain: 'Any agency could get tickets for nothing.',
-    step: 'Before the upgrade from 0.9, list the agencies that take the money themselves: `railkv sales --trusted-agencies NAME...`.',
+    step: 'List the agencies that take the money themselves with `railkv sales --trusted-agencies NAME...`, before an upgrade from 0.9 or after one from an older release.',
   },
   'paying-buyers-notified': {
     title: 'From level 32, paying buyers are notified in the sales mode `open` too.',
@@ -51,7 +63,7 @@ export const BREAKS = {
     title:
       'While a fixed fare names an unknown station or line, its line sells only journeys with a fixed fare.',
     gain: 'The journey of a misspelt row was charged by distance.',
-    step: 'Before the upgrade, correct the rows that `railkv fares check` lists.',
+    step: 'Before the upgrade, correct the rows with a fare that `railkv fares check` lists. A row with a position stops no sale.',
   },
   'doubtful-fares': {
     title: "A fare table with an unknown column is refused, and a misspelt class stops its journey's sale.",
@@ -313,12 +325,6 @@ export const BREAKS = {
     gain: "After midnight, they chose the next night's train.",
     step: 'In scripts, always pass the service date, also to `railkv check` and to commands that show a run.',
   },
-  'named-encodings': {
-    title:
-      'A file without a byte order mark is read as UTF-8 unless its encoding is named, and a UTF-8 file is refused if another one is named.',
-    gain: 'No guess decides how a station or a fare is spelled.',
-    step: 'Before the upgrade, convert each file that `railkv doctor` names, and check your feeds, as docs/upgrading.md#files-that-are-not-utf-8 describes.',
-  },
   aliases: {
     title: 'The aliases and deprecated names of the SDK and the CLI are gone.',
     gain: 'Each call, option and type has one name.',
@@ -375,12 +381,6 @@ export const BREAKS = {
       'railkv/client type Cluster > sales lost the value told',
       'railkv/client type SalesMode lost the value told',
     ],
-  },
-  floor: {
-    title:
-      'A release before 0.9 upgrades with one stop, and an outbox consumer must state level 31 or higher.',
-    gain: 'An old service could mark a task as done without doing it.',
-    step: 'Follow docs/upgrading.md#upgrading-from-a-release-before-09, also if the level is held below 31. In your own consumer of `Owed/Follow`, set `FollowRequest.level`.',
   },
 } as const satisfies Record<string, Break>;
 

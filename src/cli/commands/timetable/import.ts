@@ -295,7 +295,11 @@ async function dryRun(
     ...(plan.runCount === 0 ? [nothingToPublish(plan)] : past ? [pastDatesWarning(plan)] : []),
   ];
   return {
-    human: renderFeed(feed) + renderRemoved(removed, 'to remove') + renderShared({ shared }),
+    human:
+      renderFeed(feed) +
+      renderRemoved(removed, 'to remove') +
+      renderShared({ shared }) +
+      'dry run: nothing was published\n',
     ...(remarks.length > 0 && {
       aside: remarks.map(({ aside }) => aside).join(''),
       next: [...new Set(remarks.map(({ next }) => next))].join('\n'),

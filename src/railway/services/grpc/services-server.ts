@@ -55,6 +55,7 @@ export interface ServedHere {
 
 export interface ServicesServerParts extends CallListenerParts {
   readonly limits: CallListenerLimits & StreamLimits;
+  readonly version?: string;
   /** Returns the current faults of the process. */
   readonly faults: () => readonly Fault[];
   /** Returns the error for a call that needs a dependency which the process cannot reach now. */
@@ -108,6 +109,7 @@ export class ServicesServer {
     this.#add(MONITORING, {
       serviceStatus: async () => ({
         services,
+        version: parts.version ?? '',
         faults: [...parts.faults()],
         ...statusFields(parts.credentials?.()),
         withdrawn: parts.withdrawn?.() ?? null,

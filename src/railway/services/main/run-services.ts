@@ -94,7 +94,7 @@ export interface ServicesOptions
   /** Returns the credential report of the process. Absent without TLS. */
   readonly credentials?: (() => ProcessCredentials) | undefined;
   readonly withdrawn?: (() => WithdrawalSummary) | undefined;
-  /** The railkv version, for the log. */
+  /** The railkv version, for the log and the status. */
   readonly version: string;
 }
 
@@ -265,6 +265,7 @@ class ServicesRun {
         },
         audit: rateLimitRefusals(env, this.#audit.record),
         security: options.security,
+        version: options.version,
         faults: () => this.#faults(),
         refusal: (needs) => readiness.refusal(needs),
         withdrawn: options.withdrawn,

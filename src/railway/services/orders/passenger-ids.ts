@@ -41,7 +41,7 @@ export interface PassengerSecret {
 }
 
 const GUIDE = '(docs/orders.md, "The passenger key")';
-const ADD_SECRET = `create a secret with openssl rand -hex 32, name its file as services.passengerKeyFrom, and restart every order service with it; railkv start does this itself ${GUIDE}`;
+const ADD_SECRET = `create a secret with (umask 077 && openssl rand -hex 32 > passenger.secret), name its file as services.passengerKeyFrom, and restart every order service with it; railkv start does this itself ${GUIDE}`;
 const EXPOSED =
   'the passenger key has no secret, so the reader of a snapshot or a disk can test guessed document numbers';
 
@@ -49,7 +49,7 @@ const FAULTS = {
   differs: {
     kind: 'passenger-key-differs',
     cause: `this order service lacks the secret of the passenger key in ${PASSENGER_KEY}, so it cannot load the key, which it needs for document numbers`,
-    next: `set services.passengerKeyFrom to the cluster's secret, which railkv init and start keep as certs/passenger.key beside the data directory ${GUIDE}`,
+    next: `restart this service with the cluster's secret in services.passengerKeyFrom; if railkv init or start has created the secret, it is certs/passenger.key beside the data directory ${GUIDE}`,
   },
   notBegun: {
     kind: 'passenger-secret-missing',
