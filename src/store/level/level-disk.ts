@@ -28,6 +28,7 @@ export class LevelDisk implements Disk {
     const engine = await openLevelEngine(join(this.directory, name), {
       create: options.create,
       compress: name === 'state', // log entries are short-lived and mostly incompressible
+      isStrict: name === 'log', // all groups share the log's writes, which fail once LevelDB compacts a corrupt table
       writeBufferBytes: writeBufferBytes(await this.totalBytes(), this.memoryBytes),
     });
     makePrivate(join(this.directory, name)); // LevelDB takes no mode.

@@ -36,10 +36,15 @@ const LEVELS = 7;
  */
 const OVERLAP_KEY = Uint8Array.of(1, ...Array<number>(16).fill(0xff));
 
-export async function openLevelEngine(
-  location: string,
-  options: { readonly create: boolean; readonly compress: boolean; readonly writeBufferBytes?: number },
-): Promise<LevelEngine> {
+interface LevelOptions {
+  readonly create: boolean;
+  readonly compress: boolean;
+  readonly writeBufferBytes?: number;
+  /** Whether a scan fails with DAMAGED if LevelDB detects corruption, instead of skipping the corrupt rows. */
+  readonly isStrict?: boolean;
+}
+
+export async function openLevelEngine(location: string, options: LevelOptions): Promise<LevelEngine> {
   if (!options.create) await requireReadable(location);
   const writeBufferSize = options.writeBufferBytes ?? WRITE_BUFFER_BYTES_MAX;
   // The `Level` constructor starts opening the database in the background.
@@ -58,7 +63,7 @@ export async function openLevelEngine(
   } catch (error) {
     throw asStoreError(location, error);
   }
-  return new LevelEngine(database, await openFolder(location));
+  return new LevelEngine(database, await openFolder(location), options.isStrict);
 }
 
 /**
@@ -130,6 +135,7 @@ export class LevelEngine implements Engine {
   constructor(
     private readonly database: Database,
     private readonly folder: FileHandle,
+    private readonly isStrict = false,
   ) {}
 
   /** @returns a message if the database's files were deleted or replaced, otherwise undefined */
@@ -190,13 +196,14 @@ export class LevelEngine implements Engine {
   }
 
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
-    return reading(this.database.location, readRange(this.database, range, limit, bytesMax));
+    const { database, isStrict } = this;
+    return reading(database.location, readRange(database, range, limit, bytesMax, { isStrict }));
   }
 
   async clear(range: Range): Promise<void> {
     let from = range;
     for (;;) {
-      const read = readRange(this.database, from, CLEAR_KEYS, Number.POSITIVE_INFINITY, false);
+      const read = readRange(this.database, from, CLEAR_KEYS, Number.POSITIVE_INFINITY, { values: false });
       const keys = (await reading(this.database.location, read)).map(({ key }) => key);
       const last = keys.at(-1);
       if (last === undefined) return;

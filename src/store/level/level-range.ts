@@ -82,14 +82,15 @@ export function abortAndCheck(iterator: PinnedIterator, stop: AbortController): 
 
 /**
  * See `Engine.scan`. The iterator's own bounds make it seek in the thread pool, because a seek steps over all deleted keys that follow.
- * @param values If false, the values of the pairs are empty.
+ * @param options.values If false, the values of the pairs are empty.
+ * @param options.isStrict If true, corruption that LevelDB detects fails the read.
  */
 export async function readRange(
   database: Database,
   range: Range,
   limit: number,
   bytesMax: number,
-  values = true,
+  { values = true, isStrict = false } = {},
 ): Promise<Pair[]> {
   const stop = new AbortController();
   const highWaterMarkBytes = Math.min(bytesMax, NEXT_BYTES_MAX);
@@ -103,7 +104,8 @@ export async function readRange(
         key: last ?? (range.gte?.length ? range.gte : FIRST_KEY),
         isRead: last !== undefined,
       };
-      const found = await nextPairs(iterator, Math.min(NEXT_PAIRS_MAX, limit - pairs.length), restart);
+      const size = Math.min(NEXT_PAIRS_MAX, limit - pairs.length);
+      const found = await (isStrict ? iterator.nextv(size) : nextPairs(iterator, size, restart));
       if (found.length === 0) return pairs;
       for (const [key, value = NO_VALUE] of found) {
         if (bytes >= bytesMax) break;

@@ -74,3 +74,27 @@ it('ignores the unfinished table of an interrupted compaction, unless the manife
   await writeFile(join(folder, names.find((name) => name.startsWith('MANIFEST'))!), 'not a manifest');
   expect(await damagedTables(folder)).toHaveLength(2);
 });
+
+it.each([
+  ['log', 'DAMAGED'],
+  ['state', 'sound'],
+] as const)('a scan of the %s beside a table without a footer returns %s', async (name, result) => {
+  const disk = new LevelDisk(directory);
+  // Each opening turns the previous writes into a table.
+  for (const key of ['lost', 'sound', 'newest']) {
+    const engine = await disk.openEngine(name, { create: true });
+    if (key !== 'newest')
+      await engine.write([{ type: 'put', key: Buffer.from(key), value: Buffer.from(key) }], { sync: true });
+    await engine.close();
+  }
+  const [table] = (await readdir(join(directory, name))).filter((file) => file.endsWith('.ldb')).sort();
+  const path = join(directory, name, table!);
+  await writeFile(path, (await readFile(path)).fill(0, (await readFile(path)).length - 8));
+  const engine = await disk.openEngine(name, { create: false });
+  const found = await engine.scan({}, 10, 1_000).then(
+    (pairs) => pairs.map(({ key }) => Buffer.from(key).toString()).join(),
+    ({ code }) => code,
+  );
+  await engine.close();
+  expect(found).toBe(result);
+});
