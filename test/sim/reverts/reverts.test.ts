@@ -3,7 +3,7 @@ import { simulateRevert } from './reverts.js';
 
 it('refuses or reports a node that was reverted to an image of its running disk, and refuses no other node', async () => {
   const outcomes = new Set<string>();
-  for (const seed of [1, 2, 3, 4, 5, 6, 29, 33, 34, 55096243]) {
+  for (const seed of [1, 2, 3, 4, 5, 6, 29, 33, 34, 857]) {
     const { failure, figures } = await simulateRevert(seed);
     expect(failure, `npm run sim -- --reverts --seed ${seed}`).toBeUndefined();
     for (const outcome of Object.keys(figures.happened)) outcomes.add(outcome);
