@@ -39,12 +39,8 @@ const buyReturn = async (): Promise<readonly Order[]> =>
     }),
   );
 
-/** Delivers the latest message of each order as if it were pending, and returns the e-mails. */
-async function mailsOf(
-  orders: readonly Order[],
-  source: OrderSource = sim.gateway.railkv,
-  told = 0,
-): Promise<Mail[]> {
+/** Delivers the latest message of each order as if it were pending, and returns the e-mails and the results. */
+async function deliver(orders: readonly Order[], source: OrderSource = sim.gateway.railkv, told = 0) {
   const { clock, log } = sim.gateway;
   const mails: Mail[] = [];
   const mailer = { concurrency: 1, send: async (mail: Mail) => void mails.push(mail) };
@@ -61,7 +57,12 @@ async function mailsOf(
     }),
   );
   await sim.sleep(20_000);
-  expect(await Promise.all(sent)).toEqual(orders.map(() => ({})));
+  return { mails, results: await Promise.all(sent) };
+}
+
+async function mailsOf(orders: readonly Order[], source?: OrderSource, told?: number): Promise<Mail[]> {
+  const { mails, results } = await deliver(orders, source, told);
+  expect(results).toEqual(orders.map(() => ({})));
   return mails;
 }
 
@@ -79,11 +80,31 @@ it('confirms a return trip in one e-mail with one total', async () => {
   expect(String(mail?.attachments?.at(-1)?.content).match(/BEGIN:VEVENT/g)).toHaveLength(2);
 });
 
-it('confirms each leg by itself if the other cannot be read', async () => {
-  const order = () => Promise.reject(new RailkvError('UNREACHABLE', 'no response'));
-  expect((await mailsOf(await buyReturn(), { tickets: { order } })).map(({ text }) => text)).toEqual([
-    expect.stringContaining('G3, second class'),
-    expect.stringMatching(/G1, second class.*tickets for G3 .* are not included yet/s),
+const UNREACHABLE = {
+  tickets: { order: () => Promise.reject(new RailkvError('UNREACHABLE', 'no response')) },
+};
+
+it('retries the confirmation if a leg cannot be read, because that leg may rely on it', async () => {
+  const [first, second] = await buyReturn();
+  expect(await mailsOf([second!])).toEqual([]);
+  expect(await deliver([first!], UNREACHABLE)).toEqual({
+    mails: [],
+    results: [{ failure: { why: expect.stringContaining('no response') } }],
+  });
+  expect((await mailsOf([first!]))[0]?.subject).toContain('G1 / G3');
+});
+
+it('confirms a later leg by itself if the first cannot be read', async () => {
+  expect(await mailsOf((await buyReturn()).slice(1), UNREACHABLE)).toMatchObject([
+    { text: expect.stringContaining('G3, second class') },
+  ]);
+});
+
+it('names a leg that is still held', async () => {
+  const [first, second] = await buyReturn();
+  const order = async () => ({ ...second!, state: 'held' as const, changes: [] });
+  expect(await mailsOf([first!], { tickets: { order } })).toMatchObject([
+    { text: expect.stringMatching(/G1, second class.*tickets for G3 .* are not included yet/s) },
   ]);
 });
 

@@ -25,7 +25,7 @@ export class BookingMail {
 
   /**
    * Returns undefined if another order's e-mail covers the message.
-   * @throws RailkvError if it is unknown whether a waitlist request continues.
+   * @throws RailkvError if another leg or choice of the booking cannot be read, so that the message is retried.
    */
   async adapt(message: AnyMessage): Promise<AnyMessage | undefined> {
     const adapted = message.kind === 'lost' ? message : await this.#withBooking(message);
@@ -49,8 +49,9 @@ export class BookingMail {
   async #withLegs(message: Message): Promise<Message> {
     const references = linked(message.order, 'leg');
     const isPending = (leg: Order | undefined): boolean => leg === undefined || leg.state === 'held';
+    // A failed read fails the attempt, because the leg may have been sold, and may have left its tickets to this e-mail.
     const read = (): Promise<(Order | undefined)[]> =>
-      Promise.all(references.map((each) => this.#read(each, message).catch(ignoreRefusal)));
+      Promise.all(references.map((each) => this.#read(each, message)));
     let legs = await read();
     for (const pauseMs of PAUSES_MS) {
       if (!legs.some(isPending)) break;
