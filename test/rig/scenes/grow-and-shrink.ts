@@ -6,6 +6,7 @@ import { steadySale } from '../load/steady-sale.js';
 import { phase, quiet, railkv, type Scene, type Step } from '../stage.js';
 import { joinNodes } from '../steps/placement.js';
 
+const EXIT_UNKNOWN = 3;
 const EXIT_MS_MAX = 300_000;
 /** Any node serves routes, and its table may trail that of the placement driver's leader. */
 const ROUTES_LAG_MS = 5_000;
@@ -49,7 +50,11 @@ const growUnderKill: Step = async (stage) => {
     await cluster.placementLeader(cluster.nodeIds.filter((each) => each !== leader));
     await cluster.startNodes(leader);
   };
-  await Promise.all([replicate(5)(stage), kill()]);
+  const command = ['replication', 'set', '5', '--all', '--yes'];
+  const [{ code }] = await Promise.all([stage.operate(...command), kill()]);
+  // The kill may come before the response. The outcome is then unknown, and an operator repeats the command.
+  if (code === EXIT_UNKNOWN) await stage.done(...command);
+  else if (code !== 0) throw new Error(`railkv ${command.join(' ')} has exited with ${code}`);
 };
 
 const decommission =
