@@ -18,6 +18,7 @@ it.each([
   ['kv.get', 'REQUEST_ID_REUSED', false],
   ['kv.put', 'REQUEST_ID_REUSED', true],
   ['kv.put', 'SERVICES_AWAY', false],
+  ['tickets.seal', 'ABANDONED', true],
   ['orders.checkout', 'SERVICES_AWAY', true],
   ['orders.checkout', 'SOLD_OUT', true],
   ['tickets.confirm', 'SOLD_OUT', false],

@@ -74,11 +74,13 @@ export type { KvApi };
  * - DEADLINE_EXCEEDED: the call did not finish in time.
  * - UNKNOWN or INTERNAL: a write may or may not have run. Repeat it with the same request id, or pass `metadata.reference` (or
  *   `metadata.key` and `metadata.requestId`) to `settle`.
+ * - ABANDONED: a write timed out, and has not run. Repeat it with a new request id.
+ * - REQUEST_EXPIRED or NOT_AFTER_TOO_FAR: the cluster rejected the expiry time of a write. Check the clocks.
  * - INVALID_REQUEST, MESSAGE_TOO_LARGE, UNAUTHENTICATED, TOKEN_EXPIRED, TLS_REQUIRED, PERMISSION_DENIED or WRONG_CLUSTER: change the request,
  *   the credentials or the seeds.
  * - VERSION_TOO_OLD or NOT_IMPLEMENTED: the call needs a newer cluster. Finish the upgrade.
  *
- * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED, REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.
+ * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED.
  *
  * A call of `tickets`, `itineraries`, `orders`, `rooms`, `ledger`, `messages`, `payments` or `staff` that names a run or an order can also fail with
  * LINE_NOT_FOUND, RUN_NOT_FOUND or ORDER_NOT_FOUND, and with RUN_RETIRED once the run is archived.
