@@ -74,13 +74,11 @@ export type { KvApi };
  * - DEADLINE_EXCEEDED: the call did not finish in time.
  * - UNKNOWN or INTERNAL: a write may or may not have run. Repeat it with the same request id, or pass `metadata.reference` (or
  *   `metadata.key` and `metadata.requestId`) to `settle`.
- * - ABANDONED: a write timed out, and has not run. Repeat it with a new request id.
- * - REQUEST_EXPIRED or NOT_AFTER_TOO_FAR: the cluster rejected the expiry time of a write. Check the clocks.
  * - INVALID_REQUEST, MESSAGE_TOO_LARGE, UNAUTHENTICATED, TOKEN_EXPIRED, TLS_REQUIRED, PERMISSION_DENIED or WRONG_CLUSTER: change the request,
  *   the credentials or the seeds.
  * - VERSION_TOO_OLD or NOT_IMPLEMENTED: the call needs a newer cluster. Finish the upgrade.
  *
- * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED.
+ * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED, REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.
  *
  * A call of `tickets`, `itineraries`, `orders`, `rooms`, `ledger`, `messages`, `payments` or `staff` that names a run or an order can also fail with
  * LINE_NOT_FOUND, RUN_NOT_FOUND or ORDER_NOT_FOUND, and with RUN_RETIRED once the run is archived.
@@ -389,6 +387,7 @@ export interface TicketsOperatorApi {
    * Freezes a departed run permanently, so that it can be archived. It can still be read, but commands on it fail with RUN_RETIRED. The
    * call is idempotent, and needs the role `operator`.
    * @throws RailkvError RUN_IN_USE, RUN_NOT_FOUND or RUN_RETIRED.
+   *   Like other writes, it can also fail with REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.
    */
   seal(run: RunKey, options?: CallOptions): Promise<void>;
 
@@ -396,6 +395,7 @@ export interface TicketsOperatorApi {
    * Permanently deletes a run that `seal` has frozen, and its orders. Save the results of `run` and `staff.orders` first, as `railkv
    * archive` does. The call is idempotent, and needs the role `operator`.
    * @throws RailkvError RUN_IN_USE if the run is not sealed, or RUN_NOT_FOUND.
+   *   Like other writes, it can also fail with REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.
    */
   retire(run: RunKey, options?: CallOptions): Promise<void>;
 
