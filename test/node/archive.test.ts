@@ -1,4 +1,4 @@
-/** Tests archiving on a whole node with its order service: interruptions, a full disk, lookups in the files, and 400 days of operation. */
+/** Tests archiving on a whole node with its order service: interruptions, a full disk, lookups in the files, and 100 days of operation. */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
