@@ -5,8 +5,12 @@ import { DiskSpace } from './disk-space.js';
 
 const MIB = 1 << 20;
 
-function diskOf(totalBytes: number, free: { bytes: number }) {
-  const node = { env: testEnv(), config: { limits: { lowDiskBytes: 0 } }, host: { replicas: () => [] } };
+function diskOf(totalBytes: number, free: { bytes: number }, replicas: unknown[] = []) {
+  const node = {
+    env: testEnv(),
+    config: { limits: { lowDiskBytes: 0 } },
+    host: { replicas: () => replicas },
+  };
   return new DiskSpace(node as never, {
     freeBytes: async () => free.bytes,
     totalBytes: async () => totalBytes,
@@ -25,3 +29,24 @@ it.each([128, 1_024, 1_000_000])(
     expect(await disk.mayStep()).toBe(false);
   },
 );
+
+it('keeps space for the rows of entries that are logged but not applied', async () => {
+  const log = { lastIndex: () => 40, bytesUpTo: (index: number) => index * MIB };
+  const replica = { log, applied: { index: 40 }, state: { dirtyBytes: 0 }, logBytesSinceCheckpoint: 0 };
+  const disk = diskOf(128 * MIB, { bytes: 60 * MIB }, [replica]);
+  await disk.mayStep();
+  expect(disk.exhausted).toBe(false);
+  replica.applied.index = 10;
+  await disk.mayStep();
+  expect(disk.exhausted).toBe(true);
+});
+
+it.each([
+  [4_000, Infinity],
+  [400, 32 * MIB],
+  [100, 32 * MIB],
+])('with %i MiB free, %d bytes of changed rows may wait for a checkpoint', async (mib, bytes) => {
+  const disk = diskOf(8_192 * MIB, { bytes: mib * MIB });
+  await disk.mayStep();
+  expect(disk.dirtyBytesMax).toBe(bytes);
+});

@@ -5,7 +5,7 @@
  * - `exhausted`: it stops appending entries, because LevelDB needs the rest to compact and to start.
  *
  * A node can write more between two polls than separates these stages. The last two therefore depend on an estimate: the result of the
- * last poll, less the bytes that have been logged since and the rows that checkpoints have yet to write.
+ * last poll, less the bytes that have been logged since and the rows that checkpoints have yet to write, also for unapplied entries.
  */
 
 import { describe } from '../../../env/describe.js';
@@ -14,6 +14,7 @@ import type { NodeStore } from '../../../store/node-store.js';
 import type { SpaceThresholds } from '../../../store/space-budget.js';
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
+import { unwrittenBytesOf } from '../replica/hosted-replica.js';
 
 const POLL_MS = 5_000;
 /** The interval while the disk is low, because compactions change the free space without any write of this node. */
@@ -99,6 +100,16 @@ export class DiskSpace {
     return (this.#thresholds.fullBytes - this.#thresholds.exhaustedBytes) / 8;
   }
 
+  /**
+   * How many bytes of changed rows may wait for a checkpoint. A checkpoint is one batch, which LevelDB copies whole when it flushes and
+   * again when it compacts. The thresholds allow for batches of about one write buffer, which is what `resumeBytes` adds to `fullBytes`.
+   */
+  get dirtyBytesMax(): number {
+    const { fullBytes, resumeBytes } = this.#thresholds;
+    const isLimited = this.#stage !== 'sufficient' && resumeBytes > fullBytes;
+    return isLimited ? resumeBytes - fullBytes : Number.POSITIVE_INFINITY;
+  }
+
   /** The result of the last poll. */
   get freeBytes(): number | undefined {
     return this.#freeBytes;
@@ -139,8 +150,11 @@ export class DiskSpace {
   async #poll(): Promise<void> {
     const loggedBytes = this.store.log.writtenBytes;
     let unwrittenBytes = 0;
-    for (const { state, logBytesSinceCheckpoint } of this.node.host.replicas())
-      unwrittenBytes += Math.max(state.dirtyBytes, logBytesSinceCheckpoint);
+    for (const replica of this.node.host.replicas()) {
+      const { log, applied } = replica;
+      const unappliedBytes = log.bytesUpTo(log.lastIndex()) - log.bytesUpTo(applied.index);
+      unwrittenBytes += unappliedBytes + unwrittenBytesOf(replica);
+    }
     const [free, total] = await Promise.all([this.store.freeBytes(), this.store.totalBytes()]);
     this.#atPoll = { loggedBytes, unwrittenBytes };
     this.#freeBytes = free;

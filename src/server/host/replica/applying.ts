@@ -84,18 +84,21 @@ export class Applier<Answer> {
 
   /**
    * Applies queued entries until one needs a bucket that is not loaded, or until a follower with a backlog has used up its time.
+   * On a low disk, a follower also stops once its changed rows fill a checkpoint. The end of that checkpoint wakes it.
    * @returns whether any entry was applied
    */
   run(): boolean {
     if (this.#closed || this.#waiting || this.#queue.length === 0) return false;
     this.#isCatchingUp ||= hasBacklog(this.replica);
-    // Leaders and group 0 have no time limit, because clients wait for a leader and the whole node waits for group 0.
-    const mayWait = this.#isCatchingUp && !this.replica.isLeader && !isPlacement(this.replica.group);
+    // Leaders and group 0 have no limits, because clients wait for a leader and the whole node waits for group 0.
+    const mayWait = !this.replica.isLeader && !isPlacement(this.replica.group);
+    const dirtyBytesMax = mayWait ? this.host.node.disk.dirtyBytesMax : Number.POSITIVE_INFINITY;
     let bytes = 0;
     let done = 0;
     try {
       for (const entry of this.#queue) {
-        if (mayWait && !this.host.backlogTime.isLeft()) {
+        if (Math.max(this.replica.state.dirtyBytes, this.logBytes + bytes) > dirtyBytesMax) break;
+        if (mayWait && this.#isCatchingUp && !this.host.backlogTime.isLeft()) {
           this.host.wake(this.replica);
           break;
         }

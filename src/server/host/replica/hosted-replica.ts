@@ -152,3 +152,7 @@ export function routeOf(replica: HostedReplica): pb.Route.$Properties {
 export function encodeMemberContext(added: readonly Member[]): Uint8Array {
   return pb.ConfChangeContext.encode({ replicas: encodeMembers(added) }).finish();
 }
+
+/** The size of the applied changes that are not on disk. The log counts too, because a state machine encodes many rows only at a checkpoint. */
+export const unwrittenBytesOf = ({ state, logBytesSinceCheckpoint }: HostedReplica): number =>
+  Math.max(state.dirtyBytes, logBytesSinceCheckpoint);

@@ -24,16 +24,26 @@ describe('checkpoints by age', () => {
 const MIB = 2 ** 20;
 
 /** Returns the groups whose checkpoint starts, when group n has `dirtyMib[n]` of changed rows and `newBuckets[n]`. */
-function checkpointed(cacheMib: number, dirtyMib: number[], newBuckets: number[] = []): number[] {
+function checkpointed(
+  cacheMib: number,
+  dirtyMib: number[],
+  newBuckets: number[] = [],
+  disk = { dirtyBytesMax: Infinity, mayCompact: true },
+): number[] {
   const started: number[] = [];
   const replicas = dirtyMib.map((mib, group) => ({
     group,
     state: { dirtyBytes: mib * MIB, newBuckets: newBuckets[group] ?? 0 },
+    logBytesSinceCheckpoint: 0,
     machine: {},
     checkpoint: () => new Promise(() => started.push(group)),
   }));
   const limits = { cacheBytesMax: cacheMib * MIB, checkpointLogBytes: 4 * MIB, checkpointsAtOnce: 8 };
-  const node = { config: { limits }, host: { replicas: () => replicas } };
+  const node = {
+    config: { limits },
+    disk,
+    host: { replicas: () => replicas },
+  };
   new Checkpoints(node as unknown as ConstructorParameters<typeof Checkpoints>[0]).limitDirtyRows();
   return started;
 }
@@ -51,6 +61,14 @@ describe('the changed rows of a node', () => {
   it('are written early during an import, however large the cache is', () => {
     expect(checkpointed(1_024, [3, 2, 2, 2], [0, 600, 800, 648])).toEqual([]);
     expect(checkpointed(1_024, [3, 2, 2, 2], [0, 600, 800, 649])).toEqual([2]);
+  });
+
+  it('are written early on a low disk, however large the cache is', () => {
+    expect(checkpointed(1_024, [0.5, 2, 0.25], [], { dirtyBytesMax: MIB, mayCompact: true })).toEqual([1]);
+  });
+
+  it('are not written early if the checkpoint may not fit', () => {
+    expect(checkpointed(1_024, [0.5, 2, 0.25], [], { dirtyBytesMax: MIB, mayCompact: false })).toEqual([]);
   });
 
   it('may reach the size of one checkpoint even without a cache', () => {

@@ -14,7 +14,7 @@ import type { GroupId, LogIndex } from '../../../raft/ids.js';
 import { LOG_KEPT_MS_MAX } from '../../../rules/retention.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
-import type { HostedReplica } from '../replica/hosted-replica.js';
+import { type HostedReplica, unwrittenBytesOf } from '../replica/hosted-replica.js';
 import type { LogReaders } from './log-readers.js';
 import type { UpkeepProgress } from './upkeep.js';
 
@@ -73,7 +73,12 @@ export class Checkpoints {
       readonly ownCondition: { readonly current: NodeView['condition'] };
       readonly logReaders: LogReaders;
       readonly liveness: Pick<NodeView['liveness'], 'isReachable' | 'conditionOf'>;
-      readonly disk: { readonly full: boolean; readonly logBytesWhenFull: number };
+      readonly disk: {
+        readonly full: boolean;
+        readonly logBytesWhenFull: number;
+        readonly dirtyBytesMax: number;
+        readonly mayCompact: boolean;
+      };
     },
     private readonly upkeep?: Pick<UpkeepProgress, 'scrubGroup' | 'scrubbing'>,
   ) {
@@ -150,11 +155,13 @@ export class Checkpoints {
 
   /**
    * Called at each tick. Limits the memory used by changed rows that are not on disk yet. Cache eviction cannot free these rows, only a
-   * checkpoint can.
+   * checkpoint can. On a low disk, it also keeps each checkpoint small enough to fit.
    */
   limitDirtyRows(): void {
     const { cacheBytesMax, checkpointLogBytes } = this.node.config.limits;
     this.#limit((replica) => replica.state.dirtyBytes, Math.max(cacheBytesMax / 2, checkpointLogBytes));
+    const { dirtyBytesMax, mayCompact } = this.node.disk;
+    if (mayCompact && Number.isFinite(dirtyBytesMax)) this.#limit(unwrittenBytesOf, dirtyBytesMax);
     this.#limit((replica) => replica.state.newBuckets, NEW_BUCKETS_MAX);
   }
 
