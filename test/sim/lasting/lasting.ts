@@ -9,6 +9,7 @@
 import type { RailkvClient } from '../../../src/client/index.js';
 import { needsAttention } from '../../../src/health/problems.js';
 import { askStatus, type ClusterStatus } from '../../../src/health/status.js';
+import { PLAIN_GROUP } from '../../../src/shard/descriptor.js';
 import type { Cluster, SimNode } from '../cluster.js';
 import { shuffled } from '../faults/fault.js';
 import { CLIENTS } from '../network.js';
@@ -60,7 +61,10 @@ class LastingScene extends Scene {
       status = await cluster.finish(askStatus(this.#client, {}));
     }
     this.happened(`verdict: canBuy is ${status.availability.canBuy}`);
-    if (truth !== status.availability.canBuy)
+    // If only the plain keys accept writes, no ticket sells, so the status is right to doubt that passengers can buy.
+    const mayBeUnknown = selling.length === 1 && selling[0] === PLAIN_GROUP;
+    const { canBuy } = status.availability;
+    if (canBuy !== truth && !(mayBeUnknown && canBuy === 'unknown'))
       this.#fail('CanBuyIsTrue', `groups ${selling.join(', ') || 'none'} sell`, status);
     for (const [group, leader] of leaders) await this.#checkLatency(group, leader, status);
     if (selling.length > 0) await this.#checkMargin(selling, status);
