@@ -26,7 +26,8 @@ const DISTANT: readonly Site[] = [
 ];
 const HTTP_PORT = 7301;
 const WARM_UP_ROUNDS = 12;
-const ROUNDS = 25;
+/** A step of an order may wait for an extra round trip, so the median of a few dozen orders varies by about that much from run to run. */
+const ROUNDS = 201;
 const PAID_ORDER_MS = 250;
 const SEARCH_MS = 15;
 const RETURN_MS = 60_000;
