@@ -16,7 +16,6 @@ import type {
   CommandOptions,
   NoPriceOption,
   ReadCallOptions,
-  SettleOptions,
 } from './call-options.js';
 import type { ChangeBatch, LineFeedOptions, RunChange } from './feed/feed-types.js';
 import type { ItinerariesApi } from './itineraries/itineraries-api.js';
@@ -131,7 +130,7 @@ export interface TicketsApi extends TicketsOperatorApi {
    * @throws RailkvError SOLD_OUT, SEAT_TAKEN, SEAT_NOT_FOUND, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
    *   CLASS_NOT_FOUND, STATION_NOT_FOUND, STATION_MISMATCH, FROM_NOT_BEFORE_TO or PASSENGER_HOLDS_TRAIN,
    *   or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
-   *   With `external`, also PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
+   *   With `external`, also PERMISSION_DENIED.
    */
   buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption & ExternalOption): Promise<Order>;
 
@@ -149,7 +148,7 @@ export interface TicketsApi extends TicketsOperatorApi {
    * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, HOLD_EXPIRED, DEPARTED, NOT_A_HOLD if another request has sold the order,
    *   ALREADY_REFUNDED, ALREADY_CANCELLED (also if the railway has cancelled the train), PAYMENT_REQUIRED for an order with a price, and on a line
    *   with fares unless `noPrice` is set, or SALE_CLOSED while the train is suspended, or a restore or a recovery stops the sale. With `external`,
-   *   also PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
+   *   also PERMISSION_DENIED.
    */
   confirm(
     reference: string,
@@ -160,7 +159,7 @@ export interface TicketsApi extends TicketsOperatorApi {
    * Lets a hold end `holdMs` milliseconds from now, and never shortens it. A hold can be extended to 24 hours from its start, and until its
    * train departs. Only the roles `seller`, `operator` and `service` and trusted agencies may call it. A `requestId` is optional, and must be new for each extension.
    * @throws RailkvError HOLD_LIMIT beyond those limits or for an order with a price, ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, HOLD_EXPIRED,
-   *   NOT_A_HOLD, ALREADY_CANCELLED, ALREADY_REFUNDED, DEPARTED, SALE_CLOSED, NOT_YET_ON_SALE, PERMISSION_DENIED, or VERSION_TOO_OLD below cluster level 32.
+   *   NOT_A_HOLD, ALREADY_CANCELLED, ALREADY_REFUNDED, DEPARTED, SALE_CLOSED, NOT_YET_ON_SALE or PERMISSION_DENIED.
    */
   extendHold(
     reference: string,
@@ -191,7 +190,7 @@ export interface TicketsApi extends TicketsOperatorApi {
    * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired, and no order has it. Read the order in that case. A
    *   purchase can be settled for almost a day.
    */
-  settle(reference: string, options?: SettleOptions & BuyerOption): Promise<Settlement>;
+  settle(reference: string, options?: CallOptions & BuyerOption): Promise<Settlement>;
 
   /**
    * Reads an order by its reference. By default the result includes every acknowledged change, and the call fails without a quorum.
@@ -529,7 +528,7 @@ export interface ClusterApi {
 
   /**
    * Returns the list of withdrawn holders of each node that responds, in the format of withdrawn.txt. It needs no quorum, and is not
-   * retried. The text is empty if `knownDigests` has the list's digest, or if the node runs release 0.9.
+   * retried. The text is empty if `knownDigests` has the list's digest.
    * @throws RailkvError if no node responds.
    * @internal
    */

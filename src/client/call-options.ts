@@ -61,15 +61,6 @@ export interface CommandOptions extends CallOptions {
   readonly requestId?: string;
 }
 
-/** Options of `tickets.settle` and `kv.settle`. */
-export interface SettleOptions extends CallOptions {
-  /**
-   * The `metadata.notAfterMs` of the UNKNOWN error. Pass it only below cluster level 32, and only for a request id of your own. Such a
-   * cluster deletes the result after that time, and `settle` would then report that the command never ran.
-   */
-  readonly notAfterMs?: number;
-}
-
 /** Describes how fresh the result of a read is. */
 export interface AsOf {
   /** The id of the Raft group that served the read. */

@@ -60,7 +60,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const reads = new Reads(context, router, session);
   const feeds = new Feeds(context, placement, reads);
   const search = new Search(context, placement, reads);
-  const orderCommands = new OrderCommands(context, commands, () => tickets, placement);
+  const orderCommands = new OrderCommands(context, commands, () => tickets);
   const services = new ServiceCalls(context, placement);
   const ledger = new Ledger(context, orderCommands);
   const tickets: Tickets = new Tickets(context, placement, commands, reads, search, orderCommands, feeds);

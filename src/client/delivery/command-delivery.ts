@@ -8,7 +8,6 @@ import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
-import { VERSIONS } from '../../proto/versions.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
 import { abortReason, type Deadline } from '../retry/deadline.js';
@@ -237,7 +236,7 @@ function routedOf(
   { maybeDone, needsRecord, buyer, declared }: Command,
   { group, epoch }: Route,
 ): pb.Routed.$Properties {
-  const routed = { group, epoch, maybeDone: maybeDone || needsRecord, buyer, level: VERSIONS.level };
+  const routed = { group, epoch, maybeDone: maybeDone || needsRecord, buyer };
   return declared ? Object.assign(routed, declared) : routed;
 }
 

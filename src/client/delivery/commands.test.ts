@@ -336,19 +336,17 @@ describe('a command that may have been done', () => {
     cluster.intercept(() => 'execute');
     await clock.advance(15 * 60_000);
     expect((await failureOf(run(railkv.kv.settle(key, requestId)))).reason).toBe('REQUEST_EXPIRED');
-    const ownId = railkv.kv.settle(key, 'own', { notAfterMs: Number(error.metadata.notAfterMs) });
-    expect((await failureOf(run(ownId))).reason).toBe('REQUEST_EXPIRED');
   });
 
   test('is not called "refused" either when it is an order whose answer is not kept any longer', async () => {
     const { clock, cluster, railkv, run } = await onLine();
     cluster.intercept(() => 'executeInSilence');
     const error = await failureOf(run(railkv.tickets.buy(PURCHASE)));
-    const { reference = '', notAfterMs } = error.metadata;
+    const { reference = '' } = error.metadata;
     cluster.group(2).answers.clear();
     cluster.intercept(() => 'execute');
     await clock.advance(15 * 60_000);
-    const settled = railkv.tickets.settle(reference, { notAfterMs: Number(notAfterMs) });
+    const settled = railkv.tickets.settle(reference);
     expect(await failureOf(run(settled))).toMatchObject({
       reason: 'REQUEST_EXPIRED',
       message: expect.stringContaining(`${reference} has expired`) as string,

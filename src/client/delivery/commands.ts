@@ -4,7 +4,7 @@
  */
 import { attachOrderMessage } from '../../proto/error-order.js';
 import { pb } from '../../proto/index.js';
-import type { BuyerOption, CommandOptions, SettleOptions } from '../call-options.js';
+import type { BuyerOption, CallOptions, CommandOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { Router } from '../routing/router.js';
@@ -95,8 +95,8 @@ export class Commands {
    * @returns The result that is recorded for the id. Its `refusal.reason` is ABANDONED if the command never ran, and REQUEST_EXPIRED
    *   if the command has expired and its result, if it had one, is no longer stored.
    */
-  settle(subject: Subject, requestId: string, options: SettleOptions & BuyerOption): Promise<Answer> {
-    const notAfterMs = options.notAfterMs ?? notAfterOf(requestId) ?? 0;
+  settle(subject: Subject, requestId: string, options: CallOptions & BuyerOption): Promise<Answer> {
+    const notAfterMs = notAfterOf(requestId) ?? 0;
     const asked = { subject, requestId, notAfterMs, buyer: options.buyer ?? '' };
     const deadline = this.context.commandDeadline(options);
     return this.#queue.run(subject.key, { deadline, begin: () => this.#delivery.settle(asked, deadline) });

@@ -3,7 +3,7 @@ import type { pb } from '../../proto/index.js';
 import type { Replayable } from '../types/replay-types.js';
 import type { Command } from './command.js';
 
-/** Marks the result of `settle`. A cluster below level 32 does not return the present order, so its results are not marked. */
+/** Marks the result of `settle`. A result that was stored below level 32 lacks the present order, so it is not marked. */
 export const replayOf = ({ firstNotAfterMs }: pb.Answer): Replayable =>
   firstNotAfterMs ? { replayed: true } : {};
 

@@ -1,7 +1,4 @@
 /** Deletes the keys with a prefix, one page at a time. They may lie in many groups, so no single command could delete them. */
-import { inParallel } from '../../env/in-parallel.js';
-import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
 import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
 import { DELETE_PAGE_KEYS_MAX } from '../../proto/kv-txn.js';
 import { invalidArgument } from '../arguments.js';
@@ -14,11 +11,9 @@ import type { KvDeletePrefixOptions, KvPrefixDeleted } from './kv-types.js';
 
 /** The most bytes of keys in one command, so that it fits into the smallest `limits.entryBytes`, which is 64 KiB. */
 const PAGE_BYTES_MAX = 60 * 1_024;
-/** How many single deletions are in flight below cluster level 32. Concurrent commands share their messages and log entries. */
-const DELETE_CONCURRENCY = 500;
 
 export async function deletePrefix(
-  kv: Pick<KvApi, 'scanPages' | 'delete'>,
+  kv: Pick<KvApi, 'scanPages'>,
   commands: Commands,
   prefix: string,
   { onProgress, ...call }: KvDeletePrefixOptions,
@@ -34,17 +29,13 @@ export async function deletePrefix(
       `keys that begin with ${SERVICE_KEYS.from} belong to the services, and cannot be deleted by prefix: delete a single key by its name`,
     );
   let deleted = 0;
-  let usesPages = true;
   /** Deletes some of the first keys. @returns how many it has dealt with */
   const deleteFirst = async (keys: readonly string[]): Promise<number> => {
     const page = firstPage(keys);
-    const answer = usesPages ? await deletePage(commands, page, call) : undefined;
-    usesPages = answer !== undefined;
+    const answer = await commands.execute(keySubject(page[0] ?? ''), { kvDeletePage: { keys: page } }, call, {
+      result: (result) => result.kv,
+    });
     deleted += answer?.deleted ?? 0;
-    if (!usesPages)
-      await inParallel(page, DELETE_CONCURRENCY, async (key) => {
-        if ((await kv.delete(key, call)).found) deleted += 1;
-      });
     onProgress?.(deleted);
     return page.length - (answer?.keysLeft ?? 0);
   };
@@ -62,22 +53,4 @@ function firstPage(keys: readonly string[]): string[] {
     bytes += Buffer.byteLength(key);
     return bytes <= PAGE_BYTES_MAX;
   });
-}
-
-/** @returns undefined if the cluster's level is too low for the command, or if the leader runs release 0.9, which does not know it */
-async function deletePage(
-  commands: Commands,
-  keys: string[],
-  call: CallOptions,
-): Promise<pb.KvAnswer.$Properties | undefined> {
-  try {
-    return await commands.execute(keySubject(keys[0] ?? ''), { kvDeletePage: { keys } }, call, {
-      result: ({ kv }) => kv ?? {},
-    });
-  } catch (error) {
-    if (!(error instanceof RailkvError)) throw error;
-    const isUnknownCommand = error.reason === 'INVALID_REQUEST' && error.metadata['field'] === 'body';
-    if (isUnknownCommand || error.reason === 'VERSION_TOO_OLD') return undefined;
-    throw error;
-  }
 }

@@ -1,6 +1,6 @@
 /** The interface of `railkv.kv`. This file holds only types and documentation. */
 import type { pb } from '../../proto/index.js';
-import type { CommandOptions, ReadCallOptions, SettleOptions } from '../call-options.js';
+import type { CallOptions, CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ChangeBatch } from '../feed/feed-types.js';
 import type {
   AddRequest,
@@ -128,5 +128,5 @@ export interface KvApi {
    * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired. Read the key in that case. An id of your own can be
    *   settled for 24 hours.
    */
-  settle(key: string, requestId: string, options?: SettleOptions): Promise<KvSettlement>;
+  settle(key: string, requestId: string, options?: CallOptions): Promise<KvSettlement>;
 }

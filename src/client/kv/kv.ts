@@ -15,7 +15,7 @@ import {
   type OptionTypes,
   wrongType,
 } from '../arguments.js';
-import type { CommandOptions, ReadCallOptions, SettleOptions } from '../call-options.js';
+import type { CallOptions, CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
 import { readLatest } from '../delivery/default-read.js';
@@ -77,7 +77,7 @@ const OPTIONS = {
   txn: {},
   watch: { key: 'string', ...RANGE_OPTIONS, ...FEED_OPTIONS },
   lock: { ttlMs: 'number', waitMs: 'number', value: 'bytes' },
-  settle: { notAfterMs: 'number' },
+  settle: {},
 } as const satisfies Record<Exclude<keyof KvApi, `${string}Pages`>, OptionTypes>;
 const SWAP_FIELDS = { expected: 'bytes', value: 'bytes', ttlMs: 'number', keepTtl: 'boolean' } as const;
 
@@ -310,7 +310,7 @@ export class Kv implements KvApi {
     return await acquireLock({ context, commands, reads }, key, options);
   }
 
-  async settle(key: string, requestId: string, options: SettleOptions = {}): Promise<KvSettlement> {
+  async settle(key: string, requestId: string, options: CallOptions = {}): Promise<KvSettlement> {
     this.#check('settle', options);
     const subject = keySubject(checkString(key, 'key'));
     const answer = await this.commands.settle(subject, checkString(requestId, 'requestId'), options);

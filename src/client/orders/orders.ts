@@ -4,7 +4,6 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { ORDERS, PAYMENTS } from '../../proto/services.js';
 import { formatOrderReference } from '../../rules/orders/order-reference.js';
-import { hasChoices } from '../../rules/orders/passenger-choices.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { NOT_AFTER_MS_MAX } from '../delivery/command.js';
@@ -156,8 +155,7 @@ export class Orders implements OrdersApi {
   ): Promise<PlacedOrder> {
     const purchase = await this.#purchases.single(request, deadline);
     const { pass = '', replaces } = request;
-    const seats = hasChoices(purchase) ? { purchaseWithChoices: purchase } : { purchase };
-    const body = { ...seats, pass, ...(replaces && { replaces }), ...(pay && { pay }) };
+    const body = { purchase, pass, ...(replaces && { replaces }), ...(pay && { pay }) };
     return await this.#place(request, body, purchase, deadline);
   }
 
@@ -212,7 +210,6 @@ export class Orders implements OrdersApi {
       ...body,
       price,
       expectedPrice: request.price ?? null,
-      knowsRooms: true, // Only a service of 0.9 reads it.
       ...passedSeller(request),
       ...(passes && { passes: Object.entries(passes).map(([room, pass]) => ({ room, pass })) }),
     };

@@ -95,7 +95,7 @@ export interface NewRoom {
   readonly id: string;
   /**
    * Replaces the room that has this id in one step, so that its trains are never sold without a pass. Its queue is deleted, and its
-   * passes become invalid. It needs cluster level 32.
+   * passes become invalid.
    */
   readonly replace?: boolean;
   /** The room covers the runs with this service date (`YYYY-MM-DD`), and the others that leave on it. */

@@ -153,7 +153,6 @@ export class Rooms implements RoomsApi {
     options: CallOptions,
   ): Promise<pb.ChangeRoomResponse> {
     const deadline = this.context.commandDeadline(options);
-    if (change.replace) await this.placement.requireUpgraded('the call replaces a waiting room', deadline);
     return await this.placement.write(PLACEMENT.changeRoom, change, deadline);
   }
 

@@ -236,13 +236,13 @@ export class ServiceCalls {
   }
 }
 
-type LineRequest = Pick<pb.PlaceRequest.$Properties, 'purchase' | 'purchaseWithChoices'> & {
+type LineRequest = Pick<pb.PlaceRequest.$Properties, 'purchase'> & {
   readonly reference?: string | null;
 };
 
 /** Returns the line of a request that names one run, so that the calls for a stalled line wait apart from the others. */
-const lineOf = ({ reference, purchase, purchaseWithChoices }: LineRequest): string =>
-  reference?.split('/', 1)[0] ?? (purchase ?? purchaseWithChoices)?.run?.line ?? '';
+const lineOf = ({ reference, purchase }: LineRequest): string =>
+  reference?.split('/', 1)[0] ?? purchase?.run?.line ?? '';
 
 /** Marks a call that a service has not answered, because the same reasons otherwise mean that the nodes do not respond. */
 function blamingService(error: unknown): unknown {

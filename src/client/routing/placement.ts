@@ -7,7 +7,6 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../../proto/keys.js';
 import { type Method, PLACEMENT } from '../../proto/services.js';
-import { LEVEL_OF } from '../../proto/versions.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
 import { attemptMsWithin, callWithRetries, isTransient } from '../retry/retrying.js';
@@ -32,8 +31,6 @@ export class Placement {
   /** The newest revision that this client has written. Responses from nodes that are behind it are rejected (read-your-writes). */
   #revisionSeen = 0;
   #cluster: Promise<Cluster> | undefined;
-  /** The cluster level (the cluster-wide feature version) that a node last reported, or 0 before the first read. */
-  #level = 0;
 
   constructor(private readonly context: ClientContext) {}
 
@@ -178,22 +175,6 @@ export class Placement {
   }
 
   /**
-   * Checks that the upgrade from release 0.9 is complete. Call it before sending a command with newer fields, because a leader of 0.9
-   * would silently ignore them.
-   * @param what Describes the feature for the error message.
-   * @throws RailkvError VERSION_TOO_OLD.
-   */
-  async requireUpgraded(what: string, deadline: Deadline): Promise<void> {
-    const isUpgraded = (): boolean => this.#level >= LEVEL_OF.safeDefaults; // The level never decreases.
-    if (!isUpgraded()) this.#level = (await this.read(PLACEMENT.getCluster, {}, deadline)).level;
-    if (isUpgraded()) return;
-    throw new RailkvError(
-      'VERSION_TOO_OLD',
-      `${what}, which the cluster cannot store at level ${this.#level}: upgrade every node (railkv status shows their versions)`,
-    );
-  }
-
-  /**
    * Fetches the cluster's id and nodes, and updates the node directory. Concurrent callers share one request.
    * @throws RailkvError WRONG_CLUSTER.
    */
@@ -208,7 +189,6 @@ export class Placement {
     const response = await this.read(PLACEMENT.getCluster, {}, this.context.readDeadline({}));
     const cluster = clusterFrom(response);
     this.context.joinCluster(cluster.clusterId);
-    this.#level = Math.max(this.#level, response.level);
     this.context.directory.learnNodes(cluster.nodes, cluster.revision);
     return cluster;
   }

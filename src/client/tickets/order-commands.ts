@@ -9,7 +9,6 @@ import type { ClientContext } from '../context.js';
 import type { CommandBody } from '../delivery/command.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
 import { runSubject } from '../delivery/unknown-outcome.js';
-import type { Placement } from '../routing/placement.js';
 import type { ExternalSale } from '../types/money-types.js';
 import type {
   BuyRequest,
@@ -43,7 +42,6 @@ export class OrderCommands {
     private readonly context: ClientContext,
     private readonly commands: Commands,
     private readonly timetable: () => Timetable,
-    private readonly placement: Placement,
   ) {}
 
   /**
@@ -76,7 +74,7 @@ export class OrderCommands {
       ...price,
     };
     if (request.corrects) purchase.corrects = request.corrects;
-    if (request.external !== undefined) purchase.external = await this.#external(request.external, request);
+    if (request.external !== undefined) purchase.external = externalOf(request.external);
     const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;
     return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
   }
@@ -103,20 +101,8 @@ export class OrderCommands {
   }
 
   async confirm(reference: string, options: OrderOptions & ExternalOption): Promise<Order> {
-    const external = options.external === undefined ? null : await this.#external(options.external, options);
+    const external = options.external === undefined ? null : externalOf(options.external);
     return await this.change(reference, (order) => ({ confirm: { order, external } }), options);
-  }
-
-  async #external(external: ExternalSale, options: CallOptions): Promise<pb.ExternalSale.$Properties> {
-    checkObject(external, 'external', 'an object with reference, amount and currency');
-    const checked = {
-      reference: checkString(external.reference, 'external.reference'),
-      amount: amountOf(external.amount, 'external.amount'),
-      currency: checkString(external.currency, 'external.currency'),
-    };
-    const what = 'the order has an external reference and amount';
-    await this.placement.requireUpgraded(what, this.context.readDeadline(options));
-    return checked;
   }
 
   #find(named: NamedTrip & CallOptions, timeoutMs: number): Promise<Trip> {
@@ -148,4 +134,13 @@ export function requireOrderAddress(reference: string): { readonly run: RunKey; 
   }
   const { line, train, date, orderId } = address;
   return { run: { line, train, date }, orderId };
+}
+
+function externalOf(external: ExternalSale): pb.ExternalSale.$Properties {
+  checkObject(external, 'external', 'an object with reference, amount and currency');
+  return {
+    reference: checkString(external.reference, 'external.reference'),
+    amount: amountOf(external.amount, 'external.amount'),
+    currency: checkString(external.currency, 'external.currency'),
+  };
 }

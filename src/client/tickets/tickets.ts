@@ -19,7 +19,6 @@ import type {
   CommandOptions,
   NoPriceOption,
   ReadCallOptions,
-  SettleOptions,
 } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
@@ -120,8 +119,6 @@ export class Tickets implements TicketsApi {
     const holdMs = checkInteger(options.holdMs, 'holdMs');
     if (holdMs < 1 || holdMs > HOLD_MS_MAX)
       throw invalidArgument('holdMs', `holdMs is ${holdMs}: pass from 1 to ${HOLD_MS_MAX} (24 hours)`);
-    const deadline = this.context.readDeadline(options);
-    await this.placement.requireUpgraded('the hold would be extended', deadline);
     return await this.orders.change(reference, (order) => ({ extendHold: { order, holdMs } }), options);
   }
 
@@ -141,7 +138,7 @@ export class Tickets implements TicketsApi {
     return await this.orders.change(reference, (order) => ({ refund: { order, passengerIds } }), options);
   }
 
-  async settle(reference: string, options: SettleOptions & BuyerOption = {}): Promise<Settlement> {
+  async settle(reference: string, options: CallOptions & BuyerOption = {}): Promise<Settlement> {
     const { run, orderId } = requireOrderAddress(reference);
     const answer = await this.commands.settle(runSubject(run), orderId, options);
     const { refusal } = answer;

@@ -3,7 +3,7 @@ import type { Order } from './ticket-types.js';
 
 declare module '../../proto/errors.js' {
   interface RailkvError {
-    /** The order as it is now, if the error is due to the state of that order or its run. It needs cluster level 32. */
+    /** The order as it is now, if the error is due to the state of that order or its run. */
     readonly order?: Order;
   }
 }

@@ -5,7 +5,7 @@ export interface Replayable {
   /**
    * Present if an earlier call with the same `requestId` ran the command, so that this call changed nothing. An order is then returned as
    * it is now, and any other result as it was. The SDK's own retries within one call do not count. A repeated rejection has
-   * `metadata.replayed`. It needs cluster level 32.
+   * `metadata.replayed`.
    */
   readonly replayed?: true;
 }

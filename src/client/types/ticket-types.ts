@@ -177,7 +177,7 @@ export type BuyRequest = TripChoice & {
 export interface ExternalOption {
   /**
    * The application's own reference and amount. The value of `confirm` replaces that of `hold`. Only the roles `seller`, `operator` and
-   * `service` and trusted agencies may set it, and it needs cluster level 32.
+   * `service` and trusted agencies may set it.
    */
   readonly external?: ExternalSale | undefined;
 }
@@ -270,7 +270,7 @@ export interface Order extends Replayable {
   readonly money?: OrderMoney;
   /** The application's own reference and amount. Absent if it has set none. */
   readonly external?: ExternalSale;
-  /** Only in the result of `refund`, and of its replay or `settle`: the tickets that this request refunded. It needs cluster level 32. */
+  /** Only in the result of `refund`, and of its replay or `settle`: the tickets that this request refunded. */
   readonly refunded?: RefundedTickets;
   /** The links to the other orders of an itinerary, a ticket change or a waitlist request, oldest first. Absent if there are none. */
   readonly links?: readonly OrderLink[];
@@ -409,7 +409,7 @@ export interface NewRunPlan extends Omit<RunPlan, 'dayStartMs'> {
    * unless the clocks change that night. Any other value is rejected. A plan with an empty `timezone` may give the start of its date in any zone.
    */
   readonly dayStartMs?: number;
-  /** Who publishes the run, in at most 64 characters. A feed cancels only the runs of its own source. Stored from cluster level 32 on. */
+  /** Who publishes the run, in at most 64 characters. A feed cancels only the runs of its own source. */
   readonly source?: string;
 }
 
@@ -482,7 +482,7 @@ export interface RunSummary {
   readonly departureMs: number;
   /** The arrival time, in milliseconds since the epoch. */
   readonly arrivalMs: number;
-  /** How many seconds after `arrivalMs` the run is expected to end. Absent if it is on time, and below cluster level 32. */
+  /** How many seconds after `arrivalMs` the run is expected to end. Absent if it is on time. */
   readonly arrivalDelayS?: number;
   /** The number of stops. */
   readonly stops: number;
@@ -507,7 +507,7 @@ export interface RunSummary {
   /** Present if a person has lifted a suspension that its source has not taken back. */
   readonly suspensionLifted?: true;
   /**
-   * Present only if the listing asked for it and the run has no orders. A node of release 0.9 never reports it.
+   * Present only if the listing asked for it and the run has no orders.
    * @internal
    */
   readonly empty?: { readonly stops: readonly StopTime[]; readonly seats: number };
