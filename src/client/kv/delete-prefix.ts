@@ -1,8 +1,8 @@
 /** Deletes the keys with a prefix, one page at a time. They may lie in many groups, so no single command could delete them. */
+import type { pb } from '../../proto/index.js';
 import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
 import { DELETE_PAGE_KEYS_MAX } from '../../proto/kv-txn.js';
 import { invalidArgument } from '../arguments.js';
-import type { CallOptions } from '../call-options.js';
 import type { Commands } from '../delivery/commands.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
 import { withoutServiceKeys } from './key-ranges.js';
@@ -33,11 +33,11 @@ export async function deletePrefix(
   const deleteFirst = async (keys: readonly string[]): Promise<number> => {
     const page = firstPage(keys);
     const answer = await commands.execute(keySubject(page[0] ?? ''), { kvDeletePage: { keys: page } }, call, {
-      result: (result) => result.kv,
+      result: (result): pb.KvAnswer.$Properties => result.kv ?? {},
     });
-    deleted += answer?.deleted ?? 0;
+    deleted += answer.deleted ?? 0;
     onProgress?.(deleted);
-    return page.length - (answer?.keysLeft ?? 0);
+    return page.length - (answer.keysLeft ?? 0);
   };
   for (const range of withoutServiceKeys({ prefix, from: '', to: '' }))
     for await (const pairs of kv.scanPages({ ...range, ...call, read: 'linearizable', keysOnly: true })) {
