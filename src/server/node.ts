@@ -11,6 +11,7 @@ import type { Audit } from '../edge/identity/audit.js';
 import { rateLimitRefusals } from '../edge/identity/audit-rate-limit.js';
 import { endProcess } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
+import { sleep } from '../env/sleep.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { KEYS } from '../proto/services.js';
@@ -286,7 +287,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
         log.warn({ groups: left }, 'leadership transfer timed out; stopping while still the leader');
         return;
       }
-      await new Promise<void>((resolve) => clock.after(HAND_OVER_POLL_MS, resolve));
+      await sleep(clock, HAND_OVER_POLL_MS);
     }
   }
 }

@@ -6,7 +6,9 @@
  * disk with its live data, and compacts ranges that are mostly deleted. It works in pieces with long pauses, because sales use
  * the same disk. While the disk is full, it instead compacts the whole database without measuring or pausing.
  */
+import { backoffMs } from '../env/backoff.js';
 import type { Env } from '../env/env.js';
+import { sleep } from '../env/sleep.js';
 import type { BoundedRange, Engine } from './engine.js';
 import { piecesOf } from './range-pieces.js';
 
@@ -61,10 +63,9 @@ export class Reclaimer {
   corruptFile: string | undefined;
   #nextCheckMs = 0;
   #running: Promise<void> | undefined;
-  #stopped = false;
-  #endRest: (() => void) | undefined;
+  readonly #stop = new AbortController();
   /** The schedule of the passes while the disk is full. */
-  #full: { writes: number; passesLeft: number; pauseMs: number; nextMs: number } | undefined;
+  #full: { writes: number; passesLeft: number; vainPasses: number; nextMs: number } | undefined;
   /**
    * The size of each owner's deleted rows as last measured. It is kept because many small amounts together can justify a
    * compaction.
@@ -102,7 +103,7 @@ export class Reclaimer {
    * @param writes a number that changes whenever something is written. An idle node makes no passes, because they write too.
    */
   sweepAll(nowMs: number, writes: number, guard: SpaceGuard): void {
-    this.#full ??= { writes, passesLeft: FULL_PASSES, pauseMs: FULL_PAUSE_MS, nextMs: nowMs };
+    this.#full ??= { writes, passesLeft: FULL_PASSES, vainPasses: 0, nextMs: nowMs };
     const full = this.#full;
     if (writes !== full.writes) Object.assign(full, { writes, passesLeft: FULL_PASSES });
     if (this.#running !== undefined || this.#stopped || full.passesLeft === 0 || nowMs < full.nextMs) return;
@@ -111,8 +112,9 @@ export class Reclaimer {
     this.#running = this.#compactAll(guard.pieceBytes, guard, VERIFIED_MS)
       .then((freedBytes) => {
         if (freedBytes === undefined) full.passesLeft += 1; // It has ended early, so it does not count.
-        full.pauseMs = freedBytes ? FULL_PAUSE_MS : Math.min(2 * full.pauseMs, FULL_PAUSE_MS_MAX);
-        full.nextMs = this.parts.env.clock.monotonicMs() + full.pauseMs;
+        full.vainPasses = freedBytes ? 0 : full.vainPasses + 1;
+        full.nextMs =
+          this.parts.env.clock.monotonicMs() + backoffMs(FULL_PAUSE_MS, FULL_PAUSE_MS_MAX, full.vainPasses);
       })
       .finally(() => {
         this.#running = undefined;
@@ -144,8 +146,7 @@ export class Reclaimer {
 
   /** Resolves once no compaction is running. */
   async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#endRest?.();
+    this.#stop.abort();
     await this.#running;
   }
 
@@ -236,14 +237,12 @@ export class Reclaimer {
   }
 
   #rest(forMs: number): Promise<void> {
-    if (this.#stopped || this.#full !== undefined) return Promise.resolve();
-    return new Promise((resolve) => {
-      const timer = this.parts.env.clock.after(forMs, resolve);
-      this.#endRest = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
+    if (this.#full !== undefined) return Promise.resolve();
+    return sleep(this.parts.env.clock, forMs, this.#stop.signal);
+  }
+
+  get #stopped(): boolean {
+    return this.#stop.signal.aborted;
   }
 }
 

@@ -2,6 +2,7 @@
  * The transport between simulated clients and nodes. It replaces the gRPC adapters on both sides, and sends bytes over the
  * simulated network. A lost message breaks its connection, so a response can be lost after its command has run.
  */
+
 import type {
   Attempt,
   CallMetadata,
@@ -10,7 +11,7 @@ import type {
   StreamEvents,
 } from '../../src/client/client-transport.js';
 import { closedError } from '../../src/client/lifetime.js';
-import { abortReason } from '../../src/client/retry/deadline.js';
+import { abortReason } from '../../src/env/on-abort.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { ADMIN, type Method } from '../../src/proto/services.js';
 import { openStream, type Served, type ServedStream, serve } from './client-services.js';

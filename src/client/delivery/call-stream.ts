@@ -2,7 +2,9 @@
  * Multiplexes this client's unary calls to one address over a shared stream: Tickets.QueryStream for a node, or Calls.Stream for
  * a service process.
  */
+
 import type { Clock } from '../../env/env.js';
+import { abortReason, onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, queryName, type TICKETS } from '../../proto/services.js';
@@ -14,8 +16,6 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
-import { abortReason } from '../retry/deadline.js';
-import { onAbort } from '../retry/on-abort.js';
 import { type Numbered, type SharedRequest, SharedStream } from './shared-stream.js';
 
 interface StreamedCall extends SharedRequest {

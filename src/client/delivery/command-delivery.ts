@@ -3,15 +3,16 @@
  * have run and the deadline is near, the client sends a GetOutcome request to learn its outcome, which also prevents it from running
  * later. The call fails with UNKNOWN only if that request fails too.
  */
+
 import type { Timer } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
+import { abortReason, onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
-import { abortReason, type Deadline } from '../retry/deadline.js';
-import { onAbort } from '../retry/on-abort.js';
+import type { Deadline } from '../retry/deadline.js';
 import { attemptMsWithin, callWithRetries, type Destination, type FailedAttempt } from '../retry/retrying.js';
 import type { Route } from '../routing/cluster-types.js';
 import { type LeaderPath, servedAt } from '../routing/leader-paths.js';

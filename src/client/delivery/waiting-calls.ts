@@ -2,11 +2,12 @@
  * A list of calls that wait for their turn. A call leaves it when it is admitted, is aborted or has waited too long. The list has one timer
  * for all calls, because a timer for each would cost more than the call.
  */
+
 import type { Clock, Timer } from '../../env/env.js';
+import { abortReason, onAbort } from '../../env/on-abort.js';
 import type { RailkvError } from '../../proto/errors.js';
 import { closedError } from '../lifetime.js';
-import { abortReason, type Deadline } from '../retry/deadline.js';
-import { onAbort } from '../retry/on-abort.js';
+import type { Deadline } from '../retry/deadline.js';
 import type { Backlog } from './backlog.js';
 
 /** The shortest interval between two searches for calls that have waited too long. Each visits all calls. */

@@ -1,4 +1,5 @@
 /** Opens change feeds, and makes their requests to the cluster. `subscription.ts` decides which request is due. */
+import { SingleFlight } from '../../env/single-flight.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, SPACE_LINES } from '../../proto/keys.js';
@@ -11,7 +12,6 @@ import type { Reads } from '../delivery/reads.js';
 import type { Placement } from '../routing/placement.js';
 import { type FeedKind, formatPart } from './cursor.js';
 import type { ChangeBatch, FeedOptions, LineFeedOptions } from './feed-types.js';
-import { SharedWork } from './shared-work.js';
 import { type PageCall, type PageRequest, Subscription } from './subscription.js';
 
 /** A replica whose data is older is probably cut off from its group, and would report no changes for as long as that lasts. */
@@ -30,7 +30,7 @@ const isEmpty = (page: pb.ChangesResponse): boolean =>
 export class Feeds {
   readonly #options: OptionChecker;
   /** Watches of the same keys wait with one request. They get the same cursor from it, so they share the next request too. */
-  readonly #waits = new SharedWork<pb.ChangesResponse>('until settled');
+  readonly #waits = new SingleFlight<string, pb.ChangesResponse>();
 
   constructor(
     private readonly context: ClientContext,

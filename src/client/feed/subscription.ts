@@ -2,6 +2,8 @@
  * One consumer's progress through a change feed. The followed keys are divided into parts, one for each Raft group, and a part is
  * divided again when its group splits. Each part has at most one request or unprocessed page, so a slow consumer slows the reads.
  */
+
+import { onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys } from '../../proto/keys.js';
@@ -10,7 +12,6 @@ import type { CallOptions, ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { Backoff } from '../retry/backoff.js';
 import { Deadline } from '../retry/deadline.js';
-import { onAbort } from '../retry/on-abort.js';
 import { isTransient } from '../retry/retrying.js';
 import { copyOf } from '../routing/cluster-results.js';
 import { type CursorPart, type FeedScope, formatCursor, parseCursor } from './cursor.js';

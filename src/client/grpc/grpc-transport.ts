@@ -4,6 +4,7 @@
  * connects to the first record that accepts, tries the next one after 250 ms, and resolves the name again if none accepts or the
  * connection closes.
  */
+
 import {
   type ChannelOptions,
   Client,
@@ -12,6 +13,7 @@ import {
   Metadata,
   type ServiceError,
 } from '@grpc/grpc-js';
+import { abortReason, onAbort } from '../../env/on-abort.js';
 import { Slab } from '../../env/slab.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { NOTHING_READ_METADATA } from '../../proto/nothing-read.js';
@@ -33,8 +35,6 @@ import type {
 } from '../client-transport.js';
 import { closedError } from '../lifetime.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
-import { abortReason } from '../retry/deadline.js';
-import { onAbort } from '../retry/on-abort.js';
 import { BidiCall } from './bidi-call.js';
 import { callFailure } from './call-failure.js';
 import { SecureChannels } from './channel-credentials.js';

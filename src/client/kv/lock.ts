@@ -3,6 +3,8 @@
  * waiter without a ticket, because the queue is full, tries again after a random pause. If it watched the key, each
  * handover would wake all such waiters.
  */
+import { backoffMs } from '../../env/backoff.js';
+import { onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { invalidArgument } from '../arguments.js';
@@ -11,7 +13,6 @@ import type { ClientContext } from '../context.js';
 import { CLEANUP_MS_MAX, closedError } from '../lifetime.js';
 import { Backoff } from '../retry/backoff.js';
 import { Deadline } from '../retry/deadline.js';
-import { onAbort } from '../retry/on-abort.js';
 import { isTransient } from '../retry/retrying.js';
 import { HeldLock } from './held-lock.js';
 import type { KvLock, KvLockOptions } from './kv-types.js';
@@ -61,7 +62,7 @@ export async function acquireLock(parts: LockParts, key: string, options: KvLock
 class Waiter {
   /** Ends when the caller gives up, and has no time limit. */
   readonly #waiting: Deadline;
-  #fullPauseMsMax = 4 * FULL_PAUSE_MS;
+  #fullPauses = 0;
 
   /** @param call It has no signal, because a cancelled request might leave a lock without a holder. */
   constructor(
@@ -115,8 +116,9 @@ class Waiter {
   /** Pauses before the next attempt to join a full queue. */
   async #pause(untilMs: number): Promise<0> {
     const { clock, random } = this.context.env;
-    const pauseMs = FULL_PAUSE_MS + random.next() * (this.#fullPauseMsMax - FULL_PAUSE_MS);
-    this.#fullPauseMsMax = Math.min(2 * this.#fullPauseMsMax, 16 * FULL_PAUSE_MS);
+    const longestMs = backoffMs(4 * FULL_PAUSE_MS, 16 * FULL_PAUSE_MS, this.#fullPauses);
+    const pauseMs = FULL_PAUSE_MS + random.next() * (longestMs - FULL_PAUSE_MS);
+    this.#fullPauses += 1;
     const leftMs = untilMs - clock.monotonicMs();
     if (leftMs > 0) await this.#waiting.sleep(Math.ceil(Math.min(pauseMs, leftMs)));
     return 0;

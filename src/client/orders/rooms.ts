@@ -2,6 +2,7 @@
  * Implements `RoomsApi`. The placement driver (group 0) stores the settings of waiting rooms, and the order services run their
  * queues.
  */
+import { backoffMs } from '../../env/backoff.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT, ROOMS } from '../../proto/services.js';
@@ -124,7 +125,7 @@ export class Rooms implements RoomsApi {
     let failures = 0;
     let intervalMs = 0;
     while (id !== undefined) {
-      let pollMs = Math.min(OUTAGE_POLL_MS * 2 ** failures, Math.max(OUTAGE_POLL_MS, intervalMs));
+      let pollMs = backoffMs(OUTAGE_POLL_MS, Math.max(OUTAGE_POLL_MS, intervalMs), failures);
       try {
         const room = await this.get(id, call);
         const standing = passStanding(room, pass, this.context.env.clock.wallMs());

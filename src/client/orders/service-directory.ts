@@ -4,6 +4,7 @@
  * are made, so a new process gets its share within seconds. A process that fails is avoided with exponential backoff, unless all
  * others fail too.
  */
+import { backoffMs } from '../../env/backoff.js';
 import { RailkvError } from '../../proto/errors.js';
 import { PLACEMENT } from '../../proto/services.js';
 import type { ClientContext } from '../context.js';
@@ -25,7 +26,7 @@ export const AVOID_MS_MAX = 16_000;
 const LIST_MS = 1_500;
 
 interface Failure {
-  readonly avoidMs: number;
+  readonly repeats: number;
   /** The monotonic time in milliseconds until which the process is avoided. */
   readonly untilMs: number;
   /** True if the process could not be reached or is shutting down, and false if it was only slow or not ready. */
@@ -104,8 +105,9 @@ export class ServiceDirectory {
       last.isGone = isGone;
       return;
     }
-    const avoidMs = last === undefined ? AVOID_MS_MIN : Math.min(AVOID_MS_MAX, 2 * last.avoidMs);
-    this.#failures.set(address, { avoidMs, untilMs: nowMs + avoidMs, isGone });
+    const repeats = last === undefined ? 0 : last.repeats + 1;
+    const untilMs = nowMs + backoffMs(AVOID_MS_MIN, AVOID_MS_MAX, repeats);
+    this.#failures.set(address, { repeats, untilMs, isGone });
   }
 
   /** Records a response. It does not end the backoff, because a process that has lost its provider still serves some methods. */

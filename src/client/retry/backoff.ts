@@ -1,4 +1,5 @@
 /** Exponential backoff with full jitter. The jitter keeps the clients of a failed leader from all retrying at the same moment. */
+import { backoffMs } from '../../env/backoff.js';
 import type { Random } from '../../env/env.js';
 
 /** The base is short because a client finds a moved leader within one or two retries. The cap is about the duration of an election. */
@@ -12,7 +13,7 @@ export class Backoff {
 
   /** Returns the next delay in milliseconds: `atLeastMs` plus a uniformly random value in [0, min(cap, base * 2^waits)). */
   next(atLeastMs = 0): number {
-    const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** this.#waits);
+    const ceiling = backoffMs(BACKOFF_BASE_MS, BACKOFF_CAP_MS, this.#waits);
     this.#waits += 1;
     return atLeastMs + this.random.next() * ceiling;
   }

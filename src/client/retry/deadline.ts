@@ -2,11 +2,12 @@
  * The deadline of one call, across all its attempts, on the monotonic clock. The call also ends early if the caller's signal
  * aborts or the client is closed.
  */
+
 import type { Clock } from '../../env/env.js';
+import { abortReason, onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { Attempt, CallMetadata } from '../client-transport.js';
 import { closedError, type Lifetime } from '../lifetime.js';
-import { onAbort } from './on-abort.js';
 
 /** The place that a search holds among the client's searches in flight (delivery/search-gate.ts). */
 export interface SearchPermit {
@@ -128,10 +129,4 @@ export class Deadline {
       }, fail);
     });
   }
-}
-
-/** Returns the signal's reason as an Error. If the application aborted with an Error, it gets that same object back. */
-export function abortReason(signal: AbortSignal | undefined): Error {
-  const reason: unknown = signal?.reason;
-  return reason instanceof Error ? reason : new Error('the call was aborted', { cause: reason });
 }

@@ -3,6 +3,7 @@
  * knows a live node, even if all the nodes that it first knew have been replaced. Only one refresh runs at a time, and the timer
  * does not keep the process alive.
  */
+import { backoffMs } from '../../env/backoff.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from './placement.js';
 
@@ -23,9 +24,10 @@ export class DirectoryRefresh {
   begin(): void {
     const { clock, random } = this.context.env;
     const { lifetime } = this.context;
-    const retryMs = this.#failures === 0 ? this.intervalMs : RETRY_MS * 2 ** (this.#failures - 1);
+    const retryMs =
+      this.#failures === 0 ? this.intervalMs : backoffMs(RETRY_MS, this.intervalMs, this.#failures - 1);
     // Jitter keeps clients that started together from refreshing together.
-    const waitMs = Math.min(this.intervalMs, retryMs) * (0.75 + random.next() / 2);
+    const waitMs = retryMs * (0.75 + random.next() / 2);
     const timer = clock.after(waitMs, () => {
       stopListening();
       void this.#refresh();

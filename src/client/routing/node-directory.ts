@@ -2,7 +2,9 @@
  * The nodes that the client knows, with their client addresses and recent failures. Seeds are never forgotten, because the
  * application configured them.
  */
+
 import { fail } from '../../env/invariant.js';
+import { SingleFlight } from '../../env/single-flight.js';
 import type { LeaderHint } from '../../proto/leader-hint.js';
 import type { ClientEnv } from '../options.js';
 import { Proximity } from './proximity.js';
@@ -24,7 +26,7 @@ export class NodeDirectory {
   readonly #addresses = new Map<string, string>();
   /** When each address last failed to respond, in monotonic milliseconds. */
   readonly #failedAtMs = new Map<string, number>();
-  readonly #probing = new Set<string>();
+  readonly #probing = new SingleFlight<string, unknown>();
   #placement: readonly string[] = [];
   #revision = 0;
   #turn: number;
@@ -121,10 +123,7 @@ export class NodeDirectory {
     if (this.#failedWithin(address, UNAVAILABLE_MS)) return true;
     if (!this.#failedWithin(address, SUSPECT_MS) || ![...this.#addresses.values()].includes(address))
       return false;
-    if (!this.#probing.has(address)) {
-      this.#probing.add(address);
-      void this.probe(address).finally(() => this.#probing.delete(address));
-    }
+    void this.#probing.run(address, () => this.probe(address));
     return true;
   }
 

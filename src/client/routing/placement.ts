@@ -3,6 +3,7 @@
  * leader of group 0.
  */
 
+import { SingleFlight } from '../../env/single-flight.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -30,7 +31,7 @@ interface Revised {
 export class Placement {
   /** The newest revision that this client has written. Responses from nodes that are behind it are rejected (read-your-writes). */
   #revisionSeen = 0;
-  #cluster: Promise<Cluster> | undefined;
+  readonly #loads = new SingleFlight<'cluster', Cluster>();
 
   constructor(private readonly context: ClientContext) {}
 
@@ -179,10 +180,7 @@ export class Placement {
    * @throws RailkvError WRONG_CLUSTER.
    */
   cluster(deadline: Deadline): Promise<Cluster> {
-    this.#cluster ??= this.#loadCluster().finally(() => {
-      this.#cluster = undefined;
-    });
-    return deadline.wait(this.#cluster);
+    return deadline.wait(this.#loads.run('cluster', () => this.#loadCluster()));
   }
 
   async #loadCluster(): Promise<Cluster> {

@@ -2,6 +2,7 @@
  * Finds the group that holds a key, from the route cache or the placement driver. Concurrent lookups are batched into one
  * request, and lookups of the same key are deduplicated.
  */
+import { SingleFlight } from '../../env/single-flight.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { decodeKey, inRange, SPACE_LINES } from '../../proto/keys.js';
@@ -55,7 +56,7 @@ export interface Located {
 }
 
 export class Router {
-  readonly #inProgress = new Map<string, Promise<Route | undefined>>();
+  readonly #inProgress = new SingleFlight<string, Route | undefined>();
   /** The latest leader check of each group. */
   readonly #leaderChecks = new Map<number, LeaderCheck>();
   /** For each route that came with EPOCH_STALE, the addresses that have reported since then that they lack its group. */
@@ -220,11 +221,13 @@ export class Router {
   /** Looks up the route of a key, if it has one. The route is also cached, unless it overlaps a newer one. */
   #load(key: Uint8Array): Promise<Route | undefined> {
     const name = Buffer.from(key).toString('latin1');
-    return this.#inProgress.getOrInsertComputed(name, () =>
-      new Promise<Route | undefined>((resolve, reject) => {
-        this.#batch.push({ key, resolve, reject });
-        if (this.#batch.length === 1) this.context.env.clock.soon(() => this.#loadBatch());
-      }).finally(() => this.#inProgress.delete(name)),
+    return this.#inProgress.run(
+      name,
+      () =>
+        new Promise<Route | undefined>((resolve, reject) => {
+          this.#batch.push({ key, resolve, reject });
+          if (this.#batch.length === 1) this.context.env.clock.soon(() => this.#loadBatch());
+        }),
     );
   }
 

@@ -2,6 +2,7 @@
  * A minimal in-memory cluster for SDK tests, which implements `ClientTransport` without sockets. It has routes, leaders and a
  * table of request ids. Every message is encoded and decoded, and a test can intercept commands to inject faults.
  */
+import { abortReason } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, lineKey, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
@@ -15,7 +16,6 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
-import { abortReason } from '../retry/deadline.js';
 import type { VirtualClock } from './virtual-clock.js';
 
 /**

@@ -10,6 +10,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { type Cluster, type RailkvClient, RailkvError } from '../../client/index.js';
 import { silentLogger } from '../../env/env.js';
+import { sleep } from '../../env/sleep.js';
 import { pb } from '../../proto/index.js';
 import type { SaveJob } from './backup-job.js';
 import { type Chunk, groupFilesIn, readGroup } from './group-file.js';
@@ -111,7 +112,7 @@ async function copyLogs(
     }
     untilMs ??= clock.monotonicMs() + CUT_MS_MAX; // the first round does not count, because it copies the backlog
     if (clock.monotonicMs() >= untilMs) return why;
-    await new Promise<void>((resolve) => clock.after(CUT_AGAIN_MS, resolve));
+    await sleep(clock, CUT_AGAIN_MS);
   }
 }
 

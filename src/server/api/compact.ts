@@ -1,4 +1,5 @@
 /** Admin.Compact: starts a compaction of this node's databases, and reports its progress. */
+import { sleep } from '../../env/sleep.js';
 import type { pb } from '../../proto/index.js';
 import type { NodeCore } from '../host/node/node-core.js';
 
@@ -20,7 +21,7 @@ export async function* compact({
   const percent = (): number => Math.floor(100 * compactions.fraction);
   for (;;) {
     yield { percent: percent() };
-    await new Promise<void>((resolve) => env.clock.after(PROGRESS_INTERVAL_MS, resolve));
+    await sleep(env.clock, PROGRESS_INTERVAL_MS);
     if (hasEnded) break;
   }
   const result = await running;

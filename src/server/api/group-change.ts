@@ -7,6 +7,7 @@
  * Failures are RailkvErrors. NOT_LEADER, NO_LEADER, UNKNOWN and CHANGE_PENDING are transient. The other errors name the next step.
  */
 
+import { sleep } from '../../env/sleep.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { REQUEST_KINDS } from '../../proto/placement-names.js';
@@ -74,7 +75,7 @@ export async function changeGroup(
     sent ||= result.sent;
     if (nowMs >= endMs)
       throw sent ? unknown(result.waitsFor) : (result.refusal ?? notYet(group, result.waitsFor));
-    await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
+    await sleep(clock, POLL_MS);
   }
 }
 

@@ -2,6 +2,7 @@
  * Keeps a node's list of withdrawn holders in its data directory, which needs no quorum, and merges it with the cluster's
  * (rules/cluster/withdrawal-keys.ts). A withdrawal in the file of one node thereby reaches all of them, and outlasts the file.
  */
+
 import { join } from 'node:path';
 import {
   formatRecord,
@@ -17,6 +18,7 @@ import type { Env } from '../../env/env.js';
 import { FILES_POLL_MS } from '../../env/file-set.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { PeriodicTask } from '../../env/periodic-task.js';
+import { sleep } from '../../env/sleep.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { KEYS } from '../../proto/services.js';
@@ -91,7 +93,7 @@ export class NodeWithdrawals {
     list.listeners.push(store);
     const untilMs = env.clock.monotonicMs() + START_WAIT_MS;
     while (env.clock.monotonicMs() < untilMs && !(await this.#merge(untilMs)))
-      await new Promise<void>((resolve) => env.clock.after(START_RETRY_MS, resolve));
+      await sleep(env.clock, START_RETRY_MS);
     this.#task.start();
     // A snapshot that is saved right after a withdrawal should contain it.
     list.listeners.push(() => {

@@ -2,7 +2,9 @@
  * The stream on which this node sends frames to one peer. It is redialled whenever it ends, and carries frames only after both
  * sides have exchanged a Hello. Frames that cannot be sent are dropped, because Raft retransmits.
  */
+
 import type { Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
+import { backoffMs } from '../../env/backoff.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { PEER } from '../../proto/services.js';
@@ -240,7 +242,7 @@ export class OutgoingStream {
 
   /** Redials with exponential backoff. */
   #redialLater(): void {
-    this.#redial(Math.min(REDIAL_MS_MAX, REDIAL_MS_MIN * 2 ** this.#failures));
+    this.#redial(backoffMs(REDIAL_MS_MIN, REDIAL_MS_MAX, this.#failures));
     this.#failures += 1;
   }
 

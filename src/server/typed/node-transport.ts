@@ -2,15 +2,15 @@
  * The transport of the SDK client that serves one typed call inside a node. It runs each request on this node, or forwards it over
  * the peer connection, and always under the identity of the typed call's caller.
  */
+
 import type {
   Attempt,
   ClientTransport,
   OutgoingStream,
   StreamEvents,
 } from '../../client/client-transport.js';
-import { abortReason } from '../../client/retry/deadline.js';
-import { onAbort } from '../../client/retry/on-abort.js';
 import { failureOf } from '../../edge/failure.js';
+import { abortReason, onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';

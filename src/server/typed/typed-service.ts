@@ -3,15 +3,16 @@
  * the node, which routes and retries. Only the watches that one caller has on the same keys share a client, and so their requests.
  * The clients share only their routes, so no call can act under another caller's identity.
  */
+
 import { setMaxListeners } from 'node:events';
 import type { RailkvClient } from '../../client/api.js';
 import { connectOver } from '../../client/connect.js';
-import { SharedWork } from '../../client/feed/shared-work.js';
-import { onAbort } from '../../client/retry/on-abort.js';
 import { RouteCache } from '../../client/routing/route-cache.js';
 import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import type { Clock } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
+import { onAbort } from '../../env/on-abort.js';
+import { SingleFlight } from '../../env/single-flight.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
@@ -44,7 +45,7 @@ const HANDLERS = new Map([...byPath(KEYS, KEY_HANDLERS), ...byPath(SALES_CALLS, 
 
 export class NodeTypedService implements TypedService {
   readonly #routes = new RouteCache();
-  readonly #watchClients = new SharedWork<WatchClient>('while used');
+  readonly #watchClients = new SingleFlight<string, WatchClient>('while used');
   #watches = 0;
   #watchReads = 0;
 

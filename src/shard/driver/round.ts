@@ -3,6 +3,7 @@
  * split, and then the balancers run. Each decision is recorded in the `SchedulerView` immediately, so that the next one takes it
  * into account. The same input always gives the same decisions.
  */
+import { backoffMs } from '../../env/backoff.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { describeStep } from '../../proto/operator-steps.js';
 import type { GroupId } from '../../raft/ids.js';
@@ -68,7 +69,7 @@ export class WorkLists {
   failed(group: GroupId, nowMs: number, message = ''): void {
     const earlier = this.#failures.get(group)?.count ?? 0;
     this.#failures.set(group, { count: earlier + 1, message });
-    this.cooling.set(group, nowMs + Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** earlier));
+    this.cooling.set(group, nowMs + backoffMs(BACKOFF_MS_MIN, BACKOFF_MS_MAX, earlier));
   }
 
   succeeded(group: GroupId): void {

@@ -6,6 +6,7 @@
 import { die } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
+import { SingleFlight } from '../../env/single-flight.js';
 import type { pb } from '../../proto/index.js';
 import type { GroupId, LogIndex, Term } from '../../raft/ids.js';
 import { withChecksum } from '../checksum.js';
@@ -62,7 +63,7 @@ const BUCKET_BYTES = 2_048;
 
 export class GroupState implements PagedStore {
   readonly #loaded = new Map<BucketId, LoadedBucket>();
-  readonly #loading = new Map<BucketId, Promise<Rows>>();
+  readonly #loading = new SingleFlight<BucketId, Rows>();
   #current: GroupMeta;
   #owned: readonly Span[];
   #sum: Digest;
@@ -105,12 +106,10 @@ export class GroupState implements PagedStore {
   load(bucket: BucketId, keeps = true): Promise<Rows> {
     assertBucket(bucket);
     if (isUndigested(bucket)) fail('an append-only bucket is never loaded');
-    const running = this.#loading.get(bucket);
-    if (running !== undefined) return running;
-    if (keeps && this.#loaded.has(bucket)) fail('a bucket is loaded once');
-    const loading = this.#read(bucket, keeps).finally(() => this.#loading.delete(bucket));
-    this.#loading.set(bucket, loading);
-    return loading;
+    return this.#loading.run(bucket, () => {
+      if (keeps && this.#loaded.has(bucket)) fail('a bucket is loaded once');
+      return this.#read(bucket, keeps);
+    });
   }
 
   async #read(bucket: BucketId, keeps: boolean): Promise<Rows> {

@@ -1,5 +1,7 @@
 /** Repeats the failed reads and deletions of a target, so that a short outage does not end a restore. */
+import { backoffMs } from '../../../env/backoff.js';
 import type { Clock } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { type Listed, type Target, TargetUnusable } from './target.js';
 
 /** The commands that read a backup repeat each request for this long after its first failure. */
@@ -16,30 +18,20 @@ export interface RetryOptions {
 
 /** `create` is not repeated, because only its caller can distinguish its own earlier attempt from another writer. */
 export function retryingTarget(target: Target, { clock, forMs, onWait }: RetryOptions): Target {
-  const pauses = new Set<() => void>();
-  let isClosed = false;
-  const pause = (ms: number): Promise<void> =>
-    new Promise((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        pauses.delete(end);
-        resolve();
-      };
-      const timer = clock.after(ms, end);
-      pauses.add(end);
-    });
+  const closed = new AbortController();
 
   /** Returns a function that waits after each failure of one request, or throws that failure. */
   function newBackoff(): (error: unknown) => Promise<void> {
     const endMs = clock.monotonicMs() + forMs;
-    let pauseMs = PAUSE_MS.min;
+    let pauses = 0;
     return async (error) => {
       const leftMs = endMs - clock.monotonicMs();
-      if (isClosed || leftMs <= 0 || (error instanceof TargetUnusable && error.isPermanent)) throw error;
+      if (closed.signal.aborted || leftMs <= 0 || (error instanceof TargetUnusable && error.isPermanent))
+        throw error;
       onWait?.(error, leftMs);
-      await pause(Math.min(pauseMs, leftMs));
-      if (isClosed) throw error;
-      pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max);
+      await sleep(clock, Math.min(backoffMs(PAUSE_MS.min, PAUSE_MS.max, pauses), leftMs), closed.signal);
+      if (closed.signal.aborted) throw error;
+      pauses += 1;
     };
   }
 
@@ -79,8 +71,7 @@ export function retryingTarget(target: Target, { clock, forMs, onWait }: RetryOp
     list,
     delete: (names) => retry(() => target.delete(names)),
     close(): void {
-      isClosed = true;
-      for (const end of pauses) end();
+      closed.abort();
       target.close();
     },
   };

@@ -2,8 +2,11 @@
  * The backup process. It ships the new entries of all groups every second, saves a base once a day and after each gap, and applies the
  * retention. No sale waits for it, so a target that is dead, slow or full cannot fail one.
  */
+
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
+import { backoffMs } from '../../../env/backoff.js';
 import { describe } from '../../../env/describe.js';
+import { sleep } from '../../../env/sleep.js';
 import { pb } from '../../../proto/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { BASE_REQUEST_KEY } from '../backup-keys.js';
@@ -245,7 +248,7 @@ export class Shipper {
   async #maintain(): Promise<never> {
     while (this.#ownNumber === 0 && !this.#failures.has('shipping')) await this.#sleep(POLL_MS);
     const watch = this.#watch;
-    for (let pauseMs = POLL_MS; ; await this.#sleep(POLL_MS)) {
+    for (let failures = 0; ; await this.#sleep(POLL_MS)) {
       if (!watch.isCheckDue) continue;
       const [ownedUpTo, before] = [Math.min(this.#ownNumber, this.#savingAfter), this.#base];
       const checked = await this.#attempt('check', () =>
@@ -257,7 +260,8 @@ export class Shipper {
       const isDone = survey
         ? await this.#attempt('retention', () => watch.applyRetention(survey, ownedUpTo, refusesWrites))
         : checked;
-      pauseMs = isDone ? POLL_MS : Math.min(2 * pauseMs, CHECK_MS);
+      failures = isDone ? 0 : failures + 1;
+      const pauseMs = backoffMs(POLL_MS, CHECK_MS, failures);
       if (!isDone) watch.checkWithin(checked ? pauseMs : 0);
       if (!checked) await this.#sleep(Math.min(pauseMs, CHECK_RETRY_MS_MAX));
       else if (this.#base !== undefined) await this.#expireFormer();
@@ -370,11 +374,11 @@ export class Shipper {
     const { clock } = this.parts.env;
     return async (attempt) => {
       const endMs = clock.monotonicMs() + forMs;
-      for (let pauseMs = ROUND_MS / 4; ; pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
+      for (let pauses = 0; ; pauses += 1) {
         const done = await this.#attempt(work, attempt);
         if (done !== undefined) return done.result;
         if (clock.monotonicMs() > endMs) throw new Error(this.#failures.get(work));
-        await this.#sleep(pauseMs);
+        await this.#sleep(backoffMs(ROUND_MS / 4, RETRY_MS_MAX, pauses));
       }
     };
   }
@@ -407,16 +411,7 @@ export class Shipper {
 
   async #sleep(ms: number): Promise<void> {
     const { signal } = this.#stop;
-    signal.throwIfAborted();
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        signal.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = this.parts.env.clock.after(Math.max(0, ms), end);
-      signal.addEventListener('abort', end);
-    });
+    await sleep(this.parts.env.clock, Math.max(0, ms), signal);
     signal.throwIfAborted();
   }
 }

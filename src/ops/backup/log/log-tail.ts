@@ -1,6 +1,8 @@
 /** Follows the committed entries of all groups in rounds, each of which ends at a consistent cut if it can (cut.ts). */
+
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
 import type { Env } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import {
@@ -83,7 +85,7 @@ export class LogTail {
           'NO_LEADER',
           `no replica of group ${missing} responds: check the nodes with railkv status`,
         );
-      await new Promise<void>((resolve) => clock.after(BEGIN_AGAIN_MS, resolve));
+      await sleep(clock, BEGIN_AGAIN_MS);
     }
   }
 

@@ -3,9 +3,11 @@
  * because a cluster restored from a snapshot has the same orders under a different id, and must not send notifications or move
  * money for them.
  */
+
 import type { Cluster, RailkvClient } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { RailkvError } from '../../../proto/errors.js';
 
 /** The services cannot start. `next` is the step that the operator should take. */
@@ -86,7 +88,7 @@ export async function waitForCluster(
       if (why !== reported) waiting(why);
       reported = why;
     }
-    await new Promise<void>((resolve) => env.clock.after(RETRY_MS, resolve));
+    await sleep(env.clock, RETRY_MS);
   }
 }
 

@@ -5,6 +5,7 @@ import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import type { RailkvClient } from '../../../client/index.js';
 import { parseAddress } from '../../../edge/address.js';
 import { fail } from '../../../env/invariant.js';
+import { sleep } from '../../../env/sleep.js';
 import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { railwayLanguage } from '../../sales/railway-locale.js';
 import { Contacts } from '../contacts.js';
@@ -84,8 +85,7 @@ export function factoriesOf({
         clusters,
         chargebacks,
         afterRestore: {
-          liftSalesStop: (reason) =>
-            liftSalesStop(railkv, reason, (ms) => new Promise((resolve) => env.clock.after(ms, resolve))),
+          liftSalesStop: (reason) => liftSalesStop(railkv, reason, (ms) => sleep(env.clock, ms)),
           erasures: new PendingErasures(railkv, clusters, env),
         },
         probeNode: nodeProbe(railkv),

@@ -1,10 +1,12 @@
 /** Implements `EventQueue`, the optional queue of order events, on NATS JetStream. */
+
 import type { ConsumerMessages, JsMsg } from '@nats-io/jetstream';
 import { JetStreamApiError } from '@nats-io/jetstream';
 import { errors, headers } from '@nats-io/transport-node';
 import type { Subscription } from '../../../client/ledger/ledger-api.js';
 import { describe } from '../../../env/describe.js';
 import type { Env, Timer } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { EVENT_CONTENT_TYPE } from '../notifications/event.js';
 import {
   type EventQueue,
@@ -79,7 +81,7 @@ export class NatsQueue implements EventQueue {
     this.#closed = true;
     try {
       const connection = (await this.#link)?.connection;
-      const isLate = new Promise<void>((resolve) => this.env.clock.after(DRAIN_MS, resolve));
+      const isLate = sleep(this.env.clock, DRAIN_MS);
       await Promise.race([connection?.drain(), isLate]);
       await connection?.close();
     } catch {
@@ -149,7 +151,7 @@ class Consumption implements Subscription {
         await this.#fetch();
       } catch {
         // The error has already been recorded, as a failure to connect or to fetch. Wait before the next attempt.
-        await new Promise<void>((resolve) => this.env.clock.after(RETRY_MS, resolve));
+        await sleep(this.env.clock, RETRY_MS);
       }
     }
     while (this.#inProgress.size > 0) await this.#nextCompletion();

@@ -4,8 +4,10 @@
  * The first leg's confirmation has the tickets of the whole itinerary, and the other legs send none. The legs may be notified by
  * different processes, which agree without a shared record because both sides compare the stored times of the sales.
  */
+
 import type { Order, TicketsApi } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { findOrder, ifPresent } from '../../sales/booking/read.js';
 import { type AnyMessage, type Message, messagesOf } from './message.js';
@@ -55,7 +57,7 @@ export class BookingMail {
     let legs = await read();
     for (const pauseMs of PAUSES_MS) {
       if (!legs.some(isPending)) break;
-      await new Promise<void>((resolve) => this.clock.after(pauseMs, resolve));
+      await sleep(this.clock, pauseMs);
       legs = await read();
     }
     return {

@@ -2,8 +2,10 @@
  * Sends a message over one channel and counts the results. It respects the receiver's concurrency limit and any pause that the
  * receiver has requested.
  */
+
 import { describe } from '../../../env/describe.js';
 import type { Clock, Logger } from '../../../env/env.js';
+import { SingleFlight } from '../../../env/single-flight.js';
 import type { Contact } from '../contacts.js';
 import type { HasMetrics, MetricSample } from '../services.js';
 import type { Channel, Failure } from './channel.js';
@@ -29,7 +31,7 @@ export class Delivery implements HasMetrics {
   readonly #lanes: Lanes;
   readonly #pauses: Pauses;
   /** The attempts in progress, by `attemptKey`. */
-  readonly #inProgress = new Map<string, Promise<AttemptResult | undefined>>();
+  readonly #inProgress = new SingleFlight<string, AttemptResult | undefined>();
   readonly #arrived = new Map<string, number>();
   readonly #failed = new Map<string, number>();
 
@@ -63,11 +65,7 @@ export class Delivery implements HasMetrics {
     contact: Contact | undefined,
   ): Promise<AttemptResult | undefined> {
     const key = attemptKey(channel, contact, message);
-    const attempt =
-      this.#inProgress.get(key) ??
-      this.#prepareAndSend(channel, message, contact).finally(() => this.#inProgress.delete(key));
-    this.#inProgress.set(key, attempt);
-    return attempt;
+    return this.#inProgress.run(key, () => this.#prepareAndSend(channel, message, contact));
   }
 
   #prepareAndSend(

@@ -5,6 +5,7 @@
  * An order's messages are sent in order on each channel, and the channels are independent, so a dead webhook does not delay
  * e-mail.
  */
+
 import type {
   LedgerApi,
   NotificationResult,
@@ -12,6 +13,7 @@ import type {
   Subscription,
 } from '../../../client/ledger/ledger-api.js';
 import type { Env } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
 import { type Contact, type Contacts, UnreadableContact } from '../contacts.js';
 import type { HasMetrics, MetricSample, Worker } from '../services.js';
@@ -51,7 +53,7 @@ export class Notifier implements Worker, HasMetrics {
   readonly #recordBarrier: BatchBarrier;
   #subscription: Subscription | undefined;
   #stopping = false;
-  readonly #pausing = new Set<() => void>();
+  readonly #stopPauses = new AbortController();
   #maybeRepeated = 0;
   #givenUp = 0;
   #withoutContact = 0;
@@ -79,7 +81,7 @@ export class Notifier implements Worker, HasMetrics {
     this.#stopping = true;
     this.parts.delivery.close();
     this.#recordBarrier.open();
-    for (const resume of [...this.#pausing]) resume();
+    this.#stopPauses.abort();
     await this.#subscription?.stop();
   }
 
@@ -197,15 +199,7 @@ export class Notifier implements Worker, HasMetrics {
     const { clock } = this.parts.env;
     if (this.#stopping || clock.monotonicMs() + ms > latestMs) return false;
     if (ms === 0) return true;
-    await new Promise<void>((resolve) => {
-      const timer = clock.after(ms, () => resume());
-      const resume = (): void => {
-        timer.cancel();
-        this.#pausing.delete(resume);
-        resolve();
-      };
-      this.#pausing.add(resume);
-    });
+    await sleep(clock, ms, this.#stopPauses.signal);
     return !this.#stopping;
   }
 }

@@ -6,6 +6,7 @@
  * them for ten minutes. This class therefore needs no durable state, and if the queue loses its data, messages are delayed but
  * not lost.
  */
+
 import { z } from 'zod';
 import type { Order, RailkvClient } from '../../../client/index.js';
 import type {
@@ -17,6 +18,7 @@ import type {
 } from '../../../client/ledger/ledger-api.js';
 import type { Env } from '../../../env/env.js';
 import { parseJson } from '../../../env/json.js';
+import { sleep } from '../../../env/sleep.js';
 import type { Fault, HasFaults, HasMetrics, MetricSample } from '../services.js';
 import { eventKind, eventOf } from './event.js';
 import type { EventQueue, QueuedEvent, TakenEvent } from './event-queue.js';
@@ -167,7 +169,7 @@ export class QueuedOrders
   }
 
   async #pause(): Promise<void> {
-    await new Promise<void>((resolve) => this.parts.env.clock.after(PAUSE_MS, resolve));
+    await sleep(this.parts.env.clock, PAUSE_MS);
   }
 
   faults(): readonly Fault[] {

@@ -6,6 +6,7 @@
 import { LRUCache } from 'lru-cache';
 import type { CallOptions, FareTableQuery } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { departureDayOf } from '../../../rules/orders/rooms.js';
@@ -106,7 +107,7 @@ export class FareTables {
       const nowMs = this.clock.monotonicMs();
       if (isScheduled && (nowMs - beganMs > RESPONSE_MS || response.fares.length > RESPONSE_FARES_MAX)) break;
       if (nowMs - sliceMs < SLICE_MS) continue;
-      await new Promise<void>((resolve) => this.clock.after(0, resolve));
+      await sleep(this.clock, 0);
       sliceMs = this.clock.monotonicMs();
     }
     return { ...header, fares: response.fares, tables: response.tables };

@@ -7,6 +7,7 @@
  */
 
 import { type Order, type OrderLink, RailkvError } from '../../../client/index.js';
+import { SingleFlight } from '../../../env/single-flight.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
 import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { changedFrom, standsAlone } from '../../sales/booking/links.js';
@@ -38,7 +39,7 @@ const pendingLinks = ({ links = [] }: Order): OrderLink[] => links.filter(({ pen
 
 export class LinkSettlement {
   /** The deciding request and the outbox task arrive together, and share one delivery if they are in the same process. */
-  readonly #deliveries = new Map<string, Promise<Order>>();
+  readonly #deliveries = new SingleFlight<string, Order>();
 
   constructor(private readonly store: PaymentStore) {}
 
@@ -235,11 +236,7 @@ export class LinkSettlement {
 
   #deliverOnce(order: Order, link: OrderLink, buyer: string): Promise<Order> {
     const name = JSON.stringify([buyer, order.reference, link.reference, link.amount]);
-    const delivery =
-      this.#deliveries.get(name) ??
-      this.#deliver(order, link, buyer).finally(() => this.#deliveries.delete(name));
-    this.#deliveries.set(name, delivery);
-    return delivery;
+    return this.#deliveries.run(name, () => this.#deliver(order, link, buyer));
   }
 
   /** Completes a pending link. On a secondary, that is a change that the buyer has paid for, whose old tickets must now be refunded. */

@@ -1,5 +1,7 @@
 /** Paces the calls of an adapter to its payment provider: a rate limiter, and retries for the calls of a long listing. */
+
 import type { Clock } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { RailkvError } from '../../../proto/errors.js';
 
 /** A call that gets no response within this time has an unknown outcome. */
@@ -12,9 +14,6 @@ const TRIES = 5;
 const RETRY_PAUSE_MS = 500;
 /** The number of listed payments that are fetched concurrently. It is small, to leave most of the rate limit for buyers' calls. */
 const FETCH_CONCURRENCY = 4;
-
-export const sleep = (clock: Clock, ms: number): Promise<void> =>
-  new Promise((resolve) => clock.after(ms, resolve));
 
 /** Spaces calls evenly, in the order of their arrival. It allows no burst, because providers count calls in windows of one second. */
 export class RateLimiter {

@@ -1,4 +1,5 @@
 /** Reads what recoveries from a lost quorum may have lost, and records that their payments are reconciled. */
+
 import {
   endLosses,
   type LossSurvey,
@@ -10,6 +11,7 @@ import {
 } from '../../../client/admin/possible-losses.js';
 import type { RailkvClient } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import type { RecoveredRange } from './lost-period.js';
 
 export interface Recovered extends LossSurvey {
@@ -30,7 +32,7 @@ export class Recoveries {
   ) {
     this.#timing = {
       now: () => clock.wallMs(),
-      pause: (ms) => new Promise((resolve) => clock.after(ms, resolve)),
+      pause: (ms) => sleep(clock, ms),
     };
   }
 

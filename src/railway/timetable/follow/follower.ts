@@ -5,6 +5,7 @@
  */
 
 import type { RailkvClient } from '../../../client/index.js';
+import { backoffMs } from '../../../env/backoff.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { type DayLosses, exceededDays, STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { applyChanges, previewChanges, type RunChanges } from '../amend/run-changes.js';
@@ -84,7 +85,7 @@ export class TimetableFollower {
       if (signal.aborted) return;
       let delayMs = everyMs;
       if ('error' in result) {
-        delayMs = Math.min(everyMs, RETRY_AFTER_MS * 2 ** failures);
+        delayMs = backoffMs(RETRY_AFTER_MS, everyMs, failures);
         failures += 1;
         onFailure(result.error, delayMs);
       } else {

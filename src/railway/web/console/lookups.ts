@@ -1,4 +1,5 @@
 /** The reads that only some screens need. Each is made when a viewer asks for it, and all viewers share its result for a few seconds. */
+
 import { LRUCache } from 'lru-cache';
 import {
   type CoachSeats,
@@ -12,6 +13,7 @@ import {
 } from '../../../client/index.js';
 import { hasArchivedRuns } from '../../../client/staff/archived-lines.js';
 import { inParallel } from '../../../env/in-parallel.js';
+import { sleep } from '../../../env/sleep.js';
 import { type DoctorReport, runChecks } from '../../../health/doctor/diagnosis.js';
 import { examine } from '../../../health/doctor/examination.js';
 import { withoutBuyers } from '../../../health/outbox.js';
@@ -110,7 +112,7 @@ export class Lookups {
         const examination = await examine(railkv, CALL);
         return { ...examination, view: withoutBuyers(examination.view) };
       },
-      () => new Promise((resolve) => clock.after(RECHECK_MS, resolve)),
+      () => sleep(clock, RECHECK_MS),
     );
   }
 

@@ -2,6 +2,7 @@
 
 import { RailkvError } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { SingleFlight } from '../../../env/single-flight.js';
 import { within } from '../../../env/within.js';
 
 /** The latest result of a read. It stays available while later attempts fail. */
@@ -19,7 +20,7 @@ export class SharedRead<T> {
   #failure: RailkvError | undefined;
   #readAtMs: number;
   #triedAtMs = Number.NEGATIVE_INFINITY;
-  #running: Promise<void> | undefined;
+  readonly #attempts = new SingleFlight<'read', void>();
 
   constructor(
     private readonly clock: Clock,
@@ -33,17 +34,14 @@ export class SharedRead<T> {
   }
 
   get isRunning(): boolean {
-    return this.#running !== undefined;
+    return this.#attempts.has('read');
   }
 
   /** Reads again unless an attempt ended less than `pauseMs` ago. Callers that arrive during an attempt wait for that attempt. */
   async refresh(pauseMs: number): Promise<Reading<T>> {
     if (this.clock.monotonicMs() - this.#triedAtMs >= pauseMs)
-      this.#running ??= this.#attempt().finally(() => {
-        this.#triedAtMs = this.clock.monotonicMs();
-        this.#running = undefined;
-      });
-    await this.#running;
+      await this.#attempts.run('read', () => this.#attempt());
+    else await this.#attempts.get('read');
     return this.latest;
   }
 
@@ -66,6 +64,8 @@ export class SharedRead<T> {
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       this.#failure = error;
+    } finally {
+      this.#triedAtMs = this.clock.monotonicMs();
     }
   }
 }

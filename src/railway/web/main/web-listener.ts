@@ -2,6 +2,7 @@
  * One HTTP or HTTPS listener of the gateway. It enforces the limits on connections and requests, sets the security headers, removes
  * the path prefix, and passes each request to the hono application that owns its path.
  */
+
 import {
   createServer,
   type IncomingMessage,
@@ -18,6 +19,7 @@ import { listenOn } from '../../../edge/grpc/listener.js';
 import type { ServerCertificate } from '../../../edge/http/http-server.js';
 import { readBody } from '../../../edge/http/incoming-message.js';
 import type { Clock, Logger } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import type { Work } from '../../../proto/services.js';
 import { withHeaderLimit } from '../http/header-limit.js';
 import { ReplayCache } from '../http/replay-cache.js';
@@ -246,7 +248,7 @@ export class WebListener {
     for (const each of [this.server, ...this.#acceptors]) each.close();
     const untilMs = this.clock.monotonicMs() + graceMs;
     // The loop waits at least once, so that responses that have just ended are written to their sockets.
-    do await new Promise<void>((resolve) => this.clock.after(20, resolve));
+    do await sleep(this.clock, 20);
     while (
       this.#inProgress.total + this.#searches.length + this.#polls.length > 0 &&
       this.clock.monotonicMs() < untilMs

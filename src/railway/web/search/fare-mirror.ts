@@ -2,6 +2,7 @@
  * Keeps the fares of all runs of the view. A table stays until its replacement has arrived. An outdated fare cannot be charged, because
  * the order service rejects an order whose price differs with PRICE_CHANGED.
  */
+
 import { LRUCache } from 'lru-cache';
 import {
   type FareTables,
@@ -10,7 +11,9 @@ import {
   type RunKey,
   type TripFares,
 } from '../../../client/index.js';
+import { backoffMs } from '../../../env/backoff.js';
 import { describe } from '../../../env/describe.js';
+import { SingleFlight } from '../../../env/single-flight.js';
 import { SCHEDULED_FARE_TABLES_MAX } from '../../../rules/trains/stop-pairs.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import type { Gateway } from '../gateway.js';
@@ -66,8 +69,8 @@ export class FareMirror {
   readonly #bySchedule = new Map<string, RunFares>();
   /** Equal fares are shared, because a national timetable has a hundred times fewer fares than journeys. */
   readonly #distinct = new LRUCache<string, TripFares>({ max: DISTINCT_FARES_MAX });
-  readonly #retries = new WeakMap<PricedRun, { readonly dueMs: number; readonly waitMs: number }>();
-  readonly #rechecks = new Map<PricedRun, Promise<unknown>>();
+  readonly #retries = new WeakMap<PricedRun, { readonly dueMs: number; readonly failures: number }>();
+  readonly #rechecks = new SingleFlight<PricedRun, unknown>();
   #rechecksLeft = RECHECKS_PER_CHECK;
   #contact: 'unknown' | 'responding' | 'unreachable' | 'unsupported' = 'unknown';
   #failedChecks = 0;
@@ -141,10 +144,7 @@ export class FareMirror {
   async recheck(run: PricedRun): Promise<void> {
     if (!this.#rechecks.has(run) && this.#rechecksLeft > 0) {
       this.#rechecksLeft -= 1;
-      this.#rechecks.set(
-        run,
-        this.#load([run], CHECK_CALL).finally(() => this.#rechecks.delete(run)),
-      );
+      void this.#rechecks.run(run, () => this.#load([run], CHECK_CALL));
     }
     await this.#rechecks.get(run);
   }
@@ -251,10 +251,9 @@ export class FareMirror {
   }
 
   #postpone(run: PricedRun): void {
-    const before = this.#retries.get(run);
-    const waitMs = before === undefined ? RETRY_MS_MIN : Math.min(RETRY_MS_MAX, 2 * before.waitMs);
-    const dueMs = this.gateway.clock.monotonicMs() + waitMs;
-    this.#retries.set(run, { dueMs, waitMs });
+    const earlier = this.#retries.get(run)?.failures ?? 0;
+    const dueMs = this.gateway.clock.monotonicMs() + backoffMs(RETRY_MS_MIN, RETRY_MS_MAX, earlier);
+    this.#retries.set(run, { dueMs, failures: earlier + 1 });
     this.#walkBy(run.run.date, dueMs);
   }
 

@@ -2,9 +2,11 @@
  * A cache for public reads, in which concurrent requests for one key share one load. A failed load is cached too, so that a crowd that
  * repeats a failing request costs the cluster no more than a crowd that repeats a good one.
  */
+
 import { LRUCache } from 'lru-cache';
 import { RailkvError } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
+import { SingleFlight } from '../../../env/single-flight.js';
 
 /** A failure is cached no longer than this, so that the end of an outage is noticed quickly. */
 const FAILURE_MS = 1_000;
@@ -36,7 +38,7 @@ interface Entry<Value> {
 
 export class LoadCache<Value> {
   readonly #loaded: LRUCache<string, Entry<Value>>;
-  readonly #loading = new Map<string, Promise<Value>>();
+  readonly #loading = new SingleFlight<string, Value>();
   #hits = 0;
   #loads = 0;
 
@@ -73,14 +75,16 @@ export class LoadCache<Value> {
         }),
       );
     this.#loads += 1;
-    const result = load();
+    return this.#loading.run(key, () => this.#keep(key, load()));
+  }
+
+  /** Caches a result once it has settled. */
+  #keep(key: string, result: Promise<Value>): Promise<Value> {
     const keep = (ttlMs: number, bytes: number): void => {
-      this.#loading.delete(key);
       const size = ENTRY_BYTES + 2 * key.length + bytes;
       this.#loaded.set(key, { result, expiresMs: this.clock.monotonicMs() + ttlMs }, { size });
     };
     const { ttlMs, bytesOf } = this.options;
-    this.#loading.set(key, result);
     result.then(
       (value) => keep(ttlMs, bytesOf(value)),
       () => keep(FAILURE_MS, 0),

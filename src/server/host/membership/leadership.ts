@@ -9,6 +9,7 @@
  * No transfer starts unless the working voters can elect a leader. Transfers are best effort. A failed transfer leaves the current leader in place.
  */
 
+import { backoffMs } from '../../../env/backoff.js';
 import { type GroupId, NO_REPLICA, type ReplicaId, type Term } from '../../../raft/ids.js';
 import { leaderZonesToWire } from '../../../rules/cluster/leader-zones.js';
 import {
@@ -154,7 +155,7 @@ export class Leadership {
       const target = `${node}/${liveness.incarnation(node)}`;
       const last = this.#lastTransfers.get(group);
       const returns = last?.target === target ? returnsOf(last, term, nowMs) : 0;
-      if (last?.target === target && nowMs - last.atMs < backoffMs(last, term, returns)) continue;
+      if (last?.target === target && nowMs - last.atMs < transferPauseMs(last, term, returns)) continue;
       const to = this.#ready(replica).find(({ id }) => replica.members.get(id)?.node === node);
       if (to === undefined || !this.#hasSureVotes(replica)) continue;
       if (replica.backlogs.isLate(to)) {
@@ -222,6 +223,6 @@ function returnsOf(last: LastTransfer, term: Term, nowMs: number): number {
  * Returns the time to wait after a transfer before the next one. It doubles each time the leadership comes back to this node,
  * because every such round trip costs the group two elections.
  */
-function backoffMs({ term: then }: LastTransfer, term: Term, returns: number): number {
-  return then === term ? RETRY_MS : Math.min(BACKOFF_MS * 2 ** (returns - 1), BACKOFF_MS_MAX);
+function transferPauseMs({ term: then }: LastTransfer, term: Term, returns: number): number {
+  return then === term ? RETRY_MS : backoffMs(BACKOFF_MS, BACKOFF_MS_MAX, returns - 1);
 }

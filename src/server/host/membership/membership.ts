@@ -28,6 +28,7 @@
  */
 
 import { endProcess } from '../../../env/end-process.js';
+import { SingleFlight } from '../../../env/single-flight.js';
 import { FIRST_EPOCH } from '../../../proto/epoch.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
@@ -56,7 +57,7 @@ const NOTHING = new Uint8Array(0);
 export class Membership {
   /** Replicas that do not exist here but have received messages, with the time of the first message. */
   readonly #expected = new Map<GroupId, { readonly replica: ReplicaId; readonly sinceMs: number }>();
-  readonly #removing = new Map<GroupId, Promise<void>>();
+  readonly #removing = new SingleFlight<GroupId, void>();
   /** The id of each group's corrupt replica on this node. */
   readonly #damaged = new Map<GroupId, ReplicaId>();
   #stopped = false;
@@ -227,12 +228,11 @@ export class Membership {
 
   /** Starts the deletion. The caller ensures that no other deletion of this group is in progress. */
   #startDeletion(group: GroupId, hosted: HostedReplica | undefined, last: ReplicaId): void {
-    const ended = this.#delete(group, hosted, last).then(
-      () => void this.#removing.delete(group),
-      (error: unknown) =>
+    void this.#removing.run(group, () =>
+      this.#delete(group, hosted, last).catch((error: unknown) =>
         endProcess(this.node.env, `the replica of group ${group} could not be removed`, error),
+      ),
     );
-    this.#removing.set(group, ended);
   }
 
   /**
@@ -269,7 +269,7 @@ export class Membership {
   /** Starts no more deletions, and waits for those in progress because they write to the store. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    await Promise.all(this.#removing.values());
+    await this.#removing.all();
   }
 }
 

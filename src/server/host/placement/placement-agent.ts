@@ -8,6 +8,7 @@
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
 import { fail, InvariantError } from '../../../env/invariant.js';
+import { SingleFlight } from '../../../env/single-flight.js';
 import { compareEpochs, FIRST_EPOCH } from '../../../proto/epoch.js';
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
@@ -62,7 +63,7 @@ export class PlacementAgent {
   #stored: readonly unknown[] | undefined;
   readonly #age = new ViewAge();
   #faresDueMs = 0;
-  readonly #creating = new Map<GroupId, Promise<void>>();
+  readonly #creating = new SingleFlight<GroupId, void>();
   #stopped = false;
 
   constructor(
@@ -223,8 +224,7 @@ export class PlacementAgent {
       if (this.node.registry.has(placed.group) || !isNew(placed)) continue;
       const meta = firstMeta(placed, this.node.config.nodeId);
       if (meta === undefined || meta.replica < this.store.leastReplica(placed.group)) continue;
-      const created = this.#create(placed, meta).finally(() => this.#creating.delete(placed.group));
-      this.#creating.set(placed.group, created);
+      void this.#creating.run(placed.group, () => this.#create(placed, meta));
     }
   }
 
@@ -281,6 +281,6 @@ export class PlacementAgent {
   /** Resolves when no replica is being created. The store must not be closed before that. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    await Promise.all(this.#creating.values());
+    await this.#creating.all();
   }
 }

@@ -4,7 +4,9 @@
  * The node is busy if its ticks are late while commands or queries use its rows. Late ticks alone are not enough, because background
  * work on an idle node causes them too.
  */
+
 import type { Clock } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import type { pb } from '../../../proto/index.js';
 import type { RowCache } from '../../../store/state/row-cache.js';
 
@@ -50,6 +52,6 @@ export class BackgroundPace {
     const pauseMs = this.#owedMs;
     if (pauseMs < PAUSE_MS_MIN) return undefined;
     this.#owedMs = 0;
-    return new Promise((resolve) => this.clock.after(pauseMs, resolve));
+    return sleep(this.clock, pauseMs);
   }
 }

@@ -5,7 +5,9 @@
  * A purge truncates each log up to the index that was applied at the previous purge, so that lagging followers and backups lose no
  * recent entry. A deleted value is therefore gone after two purges. The schedule uses the wall clock and survives restarts.
  */
+
 import { describe } from '../../../env/describe.js';
+import { sleep } from '../../../env/sleep.js';
 import type { GroupId, LogIndex } from '../../../raft/ids.js';
 import { DELETED_KEPT_MS_MAX } from '../../../rules/retention.js';
 import type { NodeStore } from '../../../store/node-store.js';
@@ -122,7 +124,7 @@ export class Compactions {
       checkpoints.truncateUpTo(replica, truncations.get(replica.group) ?? 0);
     }
     await checkpoints.releaseScrub(); // Its view would keep every replaced table on disk.
-    await new Promise<void>((resolve) => env.clock.after(TRUNCATION_MS, resolve));
+    await sleep(env.clock, TRUNCATION_MS);
     const complete = await store.compact({
       pieceBytes: disk.pieceBytes,
       mayStep: (fraction) => {

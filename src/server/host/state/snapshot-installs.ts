@@ -9,6 +9,7 @@
 
 import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
+import { sleep } from '../../../env/sleep.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
@@ -264,7 +265,7 @@ export class SnapshotInstalls {
         attempts += 1;
         if (attempts === attemptsMax) return 'ended';
       }
-      await new Promise<void>((resolve) => env.clock.after(RETRY_MS, resolve));
+      await sleep(env.clock, RETRY_MS);
       if (this.#stopped) return 'ended';
     }
   }

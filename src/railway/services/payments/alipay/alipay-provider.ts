@@ -2,11 +2,13 @@
  * Implements `PaymentProvider` with Alipay's page payment and mobile website payment, through Alipay's own SDK. A payment is a signed link. Alipay creates its
  * trade only when the buyer scans the code or logs in, and until then the link can be neither queried nor withdrawn.
  */
+
 import type { KeyObject } from 'node:crypto';
 import type { AlipayRequestError, AlipaySdk } from 'alipay-sdk';
 import { formatAmount } from '../../../../client/index.js';
 import { describe } from '../../../../env/describe.js';
 import type { Clock } from '../../../../env/env.js';
+import { sleep } from '../../../../env/sleep.js';
 import { RailkvError } from '../../../../proto/errors.js';
 import { DAY_MS } from '../../../../rules/dates.js';
 import { noSuchPayment } from '../payments.js';
@@ -21,7 +23,7 @@ import {
   returnUrlOf,
   UNKNOWN_ORDER,
 } from '../provider.js';
-import { CALL_TIMEOUT_MS, fetchEach, probeOf, RateLimiter, sleep, withRetries } from '../provider-calls.js';
+import { CALL_TIMEOUT_MS, fetchEach, probeOf, RateLimiter, withRetries } from '../provider-calls.js';
 import { RefusedCalls } from '../refused-calls.js';
 import {
   expiryOf,

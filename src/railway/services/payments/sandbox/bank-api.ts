@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { Clock } from '../../../../env/env.js';
 import { parseJson } from '../../../../env/json.js';
+import { sleep } from '../../../../env/sleep.js';
 import type { HttpRequest, HttpResponse } from '../../http-exchange.js';
 import { type Bank, BankRefusal } from './bank.js';
 import type { Account } from './book.js';
@@ -70,7 +71,7 @@ export class BankApi {
     const how = this.faults.call();
     if (how === 'busy') return json(503, { error: { code: 'BUSY', message: 'try again later' } });
     const answered = await answer();
-    if (how === 'slow') await new Promise<void>((resolve) => this.clock.after(SLOW_MS, resolve));
+    if (how === 'slow') await sleep(this.clock, SLOW_MS);
     return how === 'lost' ? CUT : answered;
   }
 

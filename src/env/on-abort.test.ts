@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { PURCHASE, testClient } from '../testing/test-client.js';
+import { PURCHASE, testClient } from '../client/testing/test-client.js';
 import { onAbort } from './on-abort.js';
 
 test('one signal for many calls has one listener while they run, and none afterwards', async () => {

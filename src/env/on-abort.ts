@@ -1,6 +1,6 @@
 /**
- * Shares one abort listener per AbortSignal among many calls. An application may pass one signal to a thousand calls, and Node
- * warns when a signal has more than ten listeners.
+ * Shares one abort listener per AbortSignal among many calls. An application may pass one signal to a thousand calls, and adding a
+ * listener takes time in proportion to the listeners that the signal already has.
  */
 
 interface Registration {
@@ -37,4 +37,10 @@ function register(signal: AbortSignal): Registration {
   REGISTRATIONS.set(signal, registration);
   signal.addEventListener('abort', listener, { once: true });
   return registration;
+}
+
+/** Returns the signal's reason as an Error. If the application aborted with an Error, it gets that same object back. */
+export function abortReason(signal: AbortSignal | undefined): Error {
+  const reason: unknown = signal?.reason;
+  return Error.isError(reason) ? reason : new Error('the call was aborted', { cause: reason });
 }
