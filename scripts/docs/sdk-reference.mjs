@@ -46,7 +46,8 @@ function arrangeInTiers(app, project) {
   const named = (names) => names.map((name) => project.getChildByName(name));
   // An operator's calls are listed only in their own interface.
   for (const api of named(APPLICATION_APIS)) {
-    api.children = api.children.filter(({ inheritedFrom }) => !inheritedFrom);
+    const ofOperators = project.getChildByName(api.name.replace('Api', 'OperatorApi'));
+    api.children = api.children.filter(({ name }) => ofOperators?.getChildByName(name) === undefined);
     for (const group of api.groups)
       group.children = group.children.filter((call) => api.children.includes(call));
   }

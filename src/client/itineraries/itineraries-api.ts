@@ -1,46 +1,15 @@
 /** The search for journeys with changes. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
 
-import type { CallOptions, ReadCallOptions } from '../call-options.js';
+import type { ReadCallOptions } from '../call-options.js';
 import type { TripFares } from '../orders/orders-api.js';
 import type { Offer, SearchRequest, StopTime, UnansweredLine } from '../types/ticket-types.js';
-import type { Availability, AvailabilityQuery, FareTableQuery, FareTables } from './availability-types.js';
+import type { Itineraries } from './itineraries.js';
 
-/** Finds journeys with up to two changes. */
-export interface ItinerariesApi {
-  /**
-   * Finds the best itineraries of a date, with the seats and fares of every leg. An itinerary is left out if another one departs no
-   * earlier, arrives no later and has no more changes. The search avoids trains that are sold out, closed or cancelled, and changes
-   * that a delay has made too short. It uses rides without a fare only if it finds no other itinerary. It needs the order service.
-   * @throws RailkvError STATION_NOT_FOUND, INVALID_REQUEST or SERVICES_AWAY.
-   */
-  search(request: ItinerarySearchRequest): Promise<ItinerarySearchResult>;
-
-  /**
-   * Returns the stops and dates of all trains of a line, without cancelled and suspended runs. The search builds its index from this.
-   * Pass an earlier result as `known` to transfer only the pages that have changed. The other pages are returned as the same objects.
-   * @throws RailkvError LINE_NOT_FOUND.
-   * @internal
-   */
-  timetable(
-    line: string,
-    options?: ReadCallOptions & { readonly known?: readonly TimetablePage[] },
-  ): Promise<readonly TimetablePage[]>;
-
-  /**
-   * Returns the free seats and the state of the runs that have changed, for many groups of one node. It is not retried.
-   * @throws RailkvError UNREACHABLE.
-   * @internal
-   */
-  availability(query: AvailabilityQuery, options?: CallOptions): Promise<Availability>;
-
-  /**
-   * Returns the fares of all journeys of at most 32 runs. Pass no runs to read the present version. It needs the order service.
-   * If each run has a `schedule`, it accepts 512 runs, and may return only the tables of the first ones.
-   * @throws RailkvError SERVICES_AWAY.
-   * @internal
-   */
-  fareTables(runs: readonly FareTableQuery[], options?: CallOptions): Promise<FareTables>;
-}
+/**
+ * Finds journeys with up to two changes.
+ * @interface
+ */
+export type ItinerariesApi = Pick<Itineraries, keyof Itineraries>;
 
 /** The parameters of `itineraries.search`. */
 export interface ItinerarySearchRequest

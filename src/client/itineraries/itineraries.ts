@@ -10,7 +10,7 @@ import { ITINERARIES, ORDERS, TICKETS } from '../../proto/services.js';
 import { CHANGES_MAX } from '../../rules/orders/itinerary-limits.js';
 import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
 import { checkInteger, checkObject, checkString, invalidArgument } from '../arguments.js';
-import type { CallOptions } from '../call-options.js';
+import type { CallOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Reads } from '../delivery/reads.js';
 import { SearchGate } from '../delivery/search-gate.js';
@@ -20,9 +20,8 @@ import type { Deadline } from '../retry/deadline.js';
 import { matchStations, type Search } from '../tickets/search.js';
 import { runKeyFrom, stopFrom } from '../tickets/ticket-results.js';
 import { fareTablesFrom, groupAvailabilityFrom } from './availability.js';
-import type { Availability, AvailabilityQuery, FareTables } from './availability-types.js';
+import type { Availability, AvailabilityQuery, FareTableQuery, FareTables } from './availability-types.js';
 import type {
-  ItinerariesApi,
   ItinerarySearchRequest,
   ItinerarySearchResult,
   TimetablePage,
@@ -31,10 +30,11 @@ import type {
 import { LegCheck, type PlannedLeg, planEnds, priceOf } from './leg-check.js';
 import { LegReads } from './leg-reads.js';
 
-export class Itineraries implements ItinerariesApi {
+export class Itineraries {
   /** Connections have their own limit, because they take much longer than a search for direct trains. */
   readonly #gate: SearchGate;
 
+  /** @internal */
   constructor(
     private readonly context: ClientContext,
     private readonly reads: Reads,
@@ -45,6 +45,12 @@ export class Itineraries implements ItinerariesApi {
     this.#gate = new SearchGate(context.env.clock, context.directory, context.backlog);
   }
 
+  /**
+   * Finds the best itineraries of a date, with the seats and fares of every leg. An itinerary is left out if another one departs no
+   * earlier, arrives no later and has no more changes. The search avoids trains that are sold out, closed or cancelled, and changes
+   * that a delay has made too short. It uses rides without a fare only if it finds no other itinerary. It needs the order service.
+   * @throws RailkvError STATION_NOT_FOUND, INVALID_REQUEST or SERVICES_AWAY.
+   */
   async search(request: ItinerarySearchRequest): Promise<ItinerarySearchResult> {
     checkObject(request, 'the request of itineraries.search');
     for (const name of ['from', 'to', 'date'] as const) checkString(request[name], name);
@@ -98,6 +104,11 @@ export class Itineraries implements ItinerariesApi {
     };
   }
 
+  /**
+   * Returns the free seats and the state of the runs that have changed, for many groups of one node. It is not retried.
+   * @throws RailkvError UNREACHABLE.
+   * @internal
+   */
   async availability(query: AvailabilityQuery, options: CallOptions = {}): Promise<Availability> {
     checkObject(query, 'the query of itineraries.availability');
     const { directory, transport, metadata } = this.context;
@@ -115,14 +126,26 @@ export class Itineraries implements ItinerariesApi {
     return { groups: groups.map(groupAvailabilityFrom), placementRevision };
   }
 
-  async fareTables(...[runs, options = {}]: Parameters<ItinerariesApi['fareTables']>): Promise<FareTables> {
+  /**
+   * Returns the fares of all journeys of at most 32 runs. Pass no runs to read the present version. It needs the order service.
+   * If each run has a `schedule`, it accepts 512 runs, and may return only the tables of the first ones.
+   * @throws RailkvError SERVICES_AWAY.
+   * @internal
+   */
+  async fareTables(runs: readonly FareTableQuery[], options: CallOptions = {}): Promise<FareTables> {
     const asked = runs.map((each) => ({ ...each, classes: [...(each.classes ?? [])] }));
     return fareTablesFrom(await this.services.ask(ORDERS.fareTables, { runs: asked }, options));
   }
 
+  /**
+   * Returns the stops and dates of all trains of a line, without cancelled and suspended runs. The search builds its index from this.
+   * Pass an earlier result as `known` to transfer only the pages that have changed. The other pages are returned as the same objects.
+   * @throws RailkvError LINE_NOT_FOUND.
+   * @internal
+   */
   async timetable(
     line: string,
-    options: Parameters<ItinerariesApi['timetable']>[1] = {},
+    options: ReadCallOptions & { readonly known?: readonly TimetablePage[] } = {},
   ): Promise<readonly TimetablePage[]> {
     const known = new Map(options.known?.map((page) => [page.hash, page]));
     const pages: TimetablePage[] = [];

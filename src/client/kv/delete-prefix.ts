@@ -2,11 +2,11 @@
 import type { pb } from '../../proto/index.js';
 import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
 import { DELETE_PAGE_KEYS_MAX } from '../../proto/kv-txn.js';
+import type { KvApi } from '../api.js';
 import { invalidArgument } from '../arguments.js';
 import type { Commands } from '../delivery/commands.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
 import { withoutServiceKeys } from './key-ranges.js';
-import type { KvApi } from './kv-api.js';
 import type { KvDeletePrefixOptions, KvPrefixDeleted } from './kv-types.js';
 
 /** The most bytes of keys in one command, so that it fits into the smallest `limits.entryBytes`, which is 64 KiB. */

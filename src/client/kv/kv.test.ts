@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, plainKey, SPACE_PLAIN } from '../../proto/keys.js';
 import { KV } from '../../proto/services.js';
+import type { KvApi } from '../api.js';
 import { OptionChecker } from '../arguments.js';
 import { type TestClient, testClient } from '../testing/test-client.js';
-import type { KvApi } from './kv-api.js';
 import type { KvPair } from './kv-types.js';
 
 const text = (value: Uint8Array | undefined) => value && Buffer.from(value).toString();

@@ -5,6 +5,7 @@ import type { pb } from '../../proto/index.js';
 import { decodeKey, plainKey, SPACE_PLAIN } from '../../proto/keys.js';
 import { txnKeys, txnProblem } from '../../proto/kv-txn.js';
 import { KV } from '../../proto/services.js';
+import type { KvApi } from '../api.js';
 import {
   checkInteger,
   checkList,
@@ -28,7 +29,6 @@ import type { Deadline } from '../retry/deadline.js';
 import { copyOf } from '../routing/cluster-results.js';
 import { deletePrefix } from './delete-prefix.js';
 import { boundsOf, checkWatchable, isBefore, keyAfter, watchedRange } from './key-ranges.js';
-import type { KvApi } from './kv-api.js';
 import type {
   AddRequest,
   CompareAndSetRequest,
@@ -81,9 +81,10 @@ const OPTIONS = {
 } as const satisfies Record<Exclude<keyof KvApi, `${string}Pages`>, OptionTypes>;
 const SWAP_FIELDS = { expected: 'bytes', value: 'bytes', ttlMs: 'number', keepTtl: 'boolean' } as const;
 
-export class Kv implements KvApi {
+export class Kv {
   readonly #options: OptionChecker;
 
+  /** @internal */
   constructor(
     private readonly context: ClientContext,
     private readonly commands: Commands,
@@ -97,11 +98,19 @@ export class Kv implements KvApi {
     this.#options.check(`kv.${call}`, options, OPTIONS[call]);
   }
 
+  /**
+   * Reads a key. Returns undefined if the key does not exist. By default the result includes every acknowledged write. If no quorum
+   * confirms that in time, the call fails. A weaker `read` needs no quorum.
+   */
   async get(key: string, options: ReadCallOptions = {}): Promise<KvValue | undefined> {
     this.#check('get', options);
     return await this.#get(checkString(key, 'key'), options, this.context.readDeadline(options));
   }
 
+  /**
+   * Reads many keys in few messages, and returns their values in the same order. The result is not a snapshot. Use `txn` to read keys
+   * atomically.
+   */
   async getMany(keys: readonly string[], options: ReadCallOptions = {}): Promise<(KvValue | undefined)[]> {
     this.#check('getMany', options);
     for (const [at, key] of checkList(keys, 'keys').entries()) checkString(key, `keys[${at}]`);
@@ -120,6 +129,7 @@ export class Kv implements KvApi {
     return response.found ? entryFrom(response, { asOf: asOfFrom(response.asOf) }) : undefined;
   }
 
+  /** Sets the value of a key, and replaces or removes its TTL. */
   async put(key: string, value: KvInput, options: KvPutOptions = {}): Promise<KvWritten> {
     this.#check('put', options);
     const { ttlMs } = options;
@@ -135,6 +145,7 @@ export class Kv implements KvApi {
     return await this.commands.execute(keySubject(key), { kvPut }, options, { result: writtenFrom });
   }
 
+  /** Deletes a key. Deleting a key that does not exist is not an error. */
   async delete(key: string, options: CommandOptions = {}): Promise<KvDeleted> {
     this.#check('delete', options);
     const kvDelete = { key: checkString(key, 'key') };
@@ -143,6 +154,11 @@ export class Kv implements KvApi {
     });
   }
 
+  /**
+   * Deletes every key that begins with `prefix`, except the services' keys under `railkv/`. It is not atomic: a key that is written
+   * meanwhile may remain, and after an error some keys may be gone. Repeat the call to finish it.
+   * @throws RailkvError INVALID_REQUEST if the prefix is empty or begins with `railkv/`, or a reason of `delete`.
+   */
   async deletePrefix(prefix: string, options: KvDeletePrefixOptions = {}): Promise<KvPrefixDeleted> {
     this.#check('deletePrefix', options);
     if ('requestId' in options)
@@ -153,16 +169,24 @@ export class Kv implements KvApi {
     return await deletePrefix(this, this.commands, checkString(prefix, 'prefix'), options);
   }
 
-  async *scan(options: KvScanOptions = {}): AsyncGenerator<KvPair, void, undefined> {
+  /**
+   * Iterates over key-value pairs in key order, across groups. Pages are fetched on demand, and `timeoutMs` applies to each page.
+   * Each page is read at one log position, but the scan as a whole is not a snapshot. It has the read level of `get`.
+   */
+  async *scan(options: KvScanOptions = {}): AsyncIterable<KvPair> {
     checkObject(options, 'the argument of kv.scan', "an object, such as { prefix: 'user/' }");
     this.#check('scan', options);
     for await (const pairs of this.scanPages(options))
       for (const pair of pairs) yield entryFrom(pair, { key: pair.key });
   }
 
+  /**
+   * Like `scan`, but returns each group's pages as they were decoded, without checking the options or copying the values.
+   * @internal
+   */
   async *scanPages(
     options: KvScanOptions & { readonly keysOnly?: boolean },
-  ): AsyncGenerator<readonly pb.KvPair[], void, undefined> {
+  ): AsyncIterable<readonly pb.KvPair[]> {
     const { keysOnly = false } = options;
     const { from: first, to } = boundsOf(options);
     let left = options.limit ?? Number.POSITIVE_INFINITY;
@@ -187,6 +211,9 @@ export class Kv implements KvApi {
     }
   }
 
+  /**
+   * Atomically writes `value` if the key's current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
+   */
   async compareAndSet(
     key: string,
     request: CompareAndSetRequest,
@@ -210,6 +237,9 @@ export class Kv implements KvApi {
     return await this.#swap(key, change, options);
   }
 
+  /**
+   * Atomically deletes the key if its current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
+   */
   async compareAndDelete(key: string, expected: KvInput, options: CommandOptions = {}): Promise<KvSwapped> {
     this.#check('compareAndDelete', options);
     const change = { expected: bytesOf(expected, 'expected'), remove: true };
@@ -235,6 +265,10 @@ export class Kv implements KvApi {
     });
   }
 
+  /**
+   * Atomically adds to the decimal integer stored at `key`. An absent key counts as 0.
+   * @throws RailkvError NOT_A_NUMBER, BELOW_FLOOR or ABOVE_CEILING.
+   */
   async add(key: string, request: AddRequest & CommandOptions = {}): Promise<KvCounter> {
     checkObject(request, 'the request of kv.add', 'an object, such as { by: 5 }');
     this.#check('add', request);
@@ -251,6 +285,10 @@ export class Kv implements KvApi {
     return { ...written, value: Number(results[0]?.text) };
   }
 
+  /**
+   * Atomically subtracts from the decimal integer stored at `key`, unless the result would be below `floor`.
+   * @throws RailkvError KEY_NOT_FOUND, NOT_A_NUMBER or BELOW_FLOOR.
+   */
   async decrement(key: string, request: DecrementRequest & CommandOptions = {}): Promise<KvCounter> {
     checkObject(request, 'the request of kv.decrement', 'an object, such as { by: 5 }');
     this.#check('decrement', request);
@@ -270,6 +308,14 @@ export class Kv implements KvApi {
     return await this.commands.execute(keySubject(key), { kvDecrement }, request, { result });
   }
 
+  /**
+   * Checks conditions and then runs one of two lists of operations, atomically. A condition that does not hold returns
+   * `succeeded: false` instead of throwing. If an operation is rejected, the transaction changes nothing.
+   *
+   * Unless the transaction names only one key, all keys must have the same tag, which keeps them in one Raft group. A key's tag is its
+   * beginning up to the first `}` that follows a `{`, so `shop/{acct7}/balance` has the tag `shop/{acct7}`.
+   * @throws RailkvError NOT_A_NUMBER, BELOW_FLOOR, ABOVE_CEILING, RESULT_TOO_LARGE or TAG_DIVIDED.
+   */
   async txn(transaction: KvTransaction, options: CommandOptions = {}): Promise<KvTxnResult> {
     this.#check('txn', options);
     return await this.#transact(encodeTransaction(transaction), options);
@@ -287,7 +333,13 @@ export class Kv implements KvApi {
     return await this.commands.execute(keySubject(key), { kvTxn }, options, { result: txnResultFrom });
   }
 
-  async *watch(options: KvWatchOptions = {}): AsyncGenerator<ChangeBatch<KvChange>, void, undefined> {
+  /**
+   * Follows a key, a prefix or a range. Without a cursor, it begins with the keys that exist. It continues through leader changes and
+   * splits. Leave the loop or abort `signal` to end it.
+   * @throws RailkvError CURSOR_EXPIRED if deletions since the cursor are not stored any more, or the keys' group was recovered from
+   *   a lost quorum. Discard the state that was built from the watch, and start again without a cursor.
+   */
+  async *watch(options: KvWatchOptions = {}): AsyncIterable<ChangeBatch<KvChange>> {
     checkObject(
       options,
       'the argument of kv.watch',
@@ -299,10 +351,21 @@ export class Kv implements KvApi {
     );
   }
 
+  /**
+   * Like `watch`, but returns the changes as they were decoded, without checking the options. Watches that share a request get the
+   * same objects, so do not modify them.
+   * @internal
+   */
   watchPages(options: KvWatchOptions): AsyncIterable<ChangeBatch<pb.ChangedKey>> {
     return this.feeds.open('keys', [watchedRange(options)], options, ({ keys }) => keys);
   }
 
+  /**
+   * Acquires a lock, which is a key with a TTL that this client renews until `release`. Waiters are served in order of arrival. A holder that
+   * is paused can outlive its lock, so protect every write with the lock's `token` or `fence`. For a leader election, put the
+   * candidate's address in `value`, and let observers `watch` the key.
+   * @throws RailkvError LOCK_HELD if another process still holds the lock after `waitMs`, or a reason of `put`.
+   */
   async lock(key: string, options: KvLockOptions = {}): Promise<KvLock> {
     this.#check('lock', options);
     checkWatchable(checkString(key, 'key'), 'key');
@@ -310,6 +373,14 @@ export class Kv implements KvApi {
     return await acquireLock({ context, commands, reads }, key, options);
   }
 
+  /**
+   * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
+   * run.
+   * @param key The error's `metadata.key`. For a transaction, that is the first key that it names, and any other key gets `never`.
+   * @param requestId The error's `metadata.requestId`.
+   * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired. Read the key in that case. An id of your own can be
+   *   settled for 24 hours.
+   */
   async settle(key: string, requestId: string, options: CallOptions = {}): Promise<KvSettlement> {
     this.#check('settle', options);
     const subject = keySubject(checkString(key, 'key'));

@@ -6,100 +6,17 @@
  */
 
 import type { RailkvError } from '../../proto/errors.js';
-import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
-import type { LinkOptions, LinkResult, ReviewResult, TransferRequest } from '../types/link-types.js';
+import type { CallOptions } from '../call-options.js';
 import type { RefundTerms } from '../types/money-types.js';
-import type { HoldRequest, Order } from '../types/ticket-types.js';
-
-type OrderOptions = CommandOptions & BuyerOption;
+import type { Order } from '../types/ticket-types.js';
+import type { Ledger } from './ledger.js';
 
 /**
  * Consumes the outbox, and records the results of its tasks. The outbox is the list of pending tasks that each
  * order stores in its own row: payments to close, refunds to issue and notifications to send.
+ * @interface
  */
-export interface LedgerApi {
-  /**
-   * Holds seats at a price until the order is paid or `holdMs` has passed.
-   * @throws RailkvError with the same reasons as `tickets.buy`, or WAITLIST_FULL, WAITLIST_CLOSED, or NOT_A_HOLD for the order that it replaces.
-   * @internal
-   */
-  hold(request: HoldRequest & Price & LinkOptions & OrderOptions & HoldOptions): Promise<Order>;
-
-  /**
-   * Attaches a payment that was created at the provider to the order. Call it before showing the payment link to the buyer. An order
-   * keeps its first payment permanently, so check `money.payment` of the result to see which one it has.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, LINKED_ORDER or SALE_CLOSED.
-   * @internal
-   */
-  openPayment(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Records a received payment. The held tickets become sold. If the payment cannot buy them, a refund record is created instead.
-   * @internal
-   */
-  paid(reference: string, money: ReceivedPayment, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Records that the provider closed the payment without receiving money. A secondary order accepts any payment id.
-   * @internal
-   */
-  unpaid(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Cancels sold tickets and records that the amount `refund.owed` must be refunded for them.
-   * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED or ALREADY_CHECKED.
-   * @internal
-   */
-  refund(reference: string, refund: RefundRequest, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Ends sold tickets, or a paid order on the waitlist, and forwards money to the order that replaces them. Repeating it succeeds.
-   * @throws RailkvError ORDER_NOT_FOUND or TRANSFER_REFUSED.
-   * @internal
-   */
-  transfer(reference: string, transfer: TransferRequest, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Records that the order's outcome has reached a linked order, so that the link is no longer pending.
-   * @internal
-   */
-  linked(reference: string, result: LinkResult, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Records a result of the review of an itinerary in one of its legs. Repeating it succeeds.
-   * @internal
-   */
-  review(reference: string, result: ReviewResult, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Records whether the provider paid out a refund. A failed refund waits for an operator (see `payments.retryRefunds`).
-   * @internal
-   */
-  recordRefund(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order>;
-
-  /** Records that the buyer was notified of the order's changes up to a revision, or that delivery was given up. */
-  recordNotification(reference: string, result: NotificationResult, options?: OrderOptions): Promise<Order>;
-
-  /**
-   * Subscribes to the outbox and calls `handler` for each task until the subscription is stopped.
-   *
-   * Delivery is at-least-once. A task is delivered again until a command such as `recordNotification` completes it: for example after
-   * `handler` threw or took longer than a minute, and to another consumer after this process exits. One subscription never runs
-   * `handler` twice concurrently for the same task.
-   * @throws RailkvError INVALID_REQUEST or SHUTTING_DOWN.
-   */
-  subscribe(options: SubscribeOptions, handler: (task: OutboxTask) => Promise<void>): Subscription;
-
-  /** Lists the outbox tasks of all nodes: those that are pending, and those that were given up. */
-  listOutbox(options?: ListOutboxOptions): Promise<OutboxList>;
-
-  /**
-   * Appends records of calls that a service has served to the audit log of one node. After a failure they may have been appended,
-   * and the next call goes to another node.
-   * @internal
-   */
-  recordAudit(records: readonly AuditRecord[], options?: CallOptions): Promise<void>;
-}
+export type LedgerApi = Pick<Ledger, keyof Ledger>;
 
 /**
  * One call that a service has served. The fields are those of the audit log in docs/reference/security.md.

@@ -1,5 +1,7 @@
 /** Types of the messages API, which shows the delivery state of the notifications that buyers get about their orders. */
+
 import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { Messages } from './messages.js';
 
 /** A notification about one change of an order. */
 export interface OrderMessage {
@@ -27,31 +29,11 @@ export interface OrderMessage {
   readonly atMs: number;
 }
 
-/** Lists and resends notifications, through the notification service. */
-export interface MessagesApi {
-  /**
-   * Lists the notifications of the order `options.reference`. Without a reference, it lists the notifications of all orders that need
-   * an operator, because they were given up or because no mail server is configured. Only operators and services may omit the
-   * reference.
-   * @throws RailkvError ORDER_NOT_FOUND.
-   */
-  list(options?: ListMessagesOptions): Promise<readonly OrderMessage[]>;
-
-  /**
-   * Resends a notification immediately on every channel that the buyer has. The result shows whether it was delivered. It is
-   * meant for operators.
-   * @param id The notification's id, or `REFERENCE#REVISION` together with the `buyer` option.
-   * @throws RailkvError ORDER_NOT_FOUND or INVALID_REQUEST.
-   */
-  resend(id: string, options?: CallOptions & BuyerOption): Promise<OrderMessage>;
-
-  /**
-   * Resends every notification whose delivery was given up, oldest order first, and yields the result of each. A notification is sent only
-   * on the channels that failed. `timeoutMs` applies to each notification. After an error, call this method again to resend the rest.
-   * @throws RailkvError UNREACHABLE after the last result, if a node did not list its notifications.
-   */
-  resendGivenUp(options?: CallOptions): AsyncIterable<OrderMessage>;
-}
+/**
+ * Lists and resends notifications, through the notification service.
+ * @interface
+ */
+export type MessagesApi = Pick<Messages, keyof Messages>;
 
 /** Options of `messages.list`. */
 export interface ListMessagesOptions extends CallOptions, BuyerOption {

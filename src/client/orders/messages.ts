@@ -5,7 +5,7 @@ import { NO_CONTACT } from '../../proto/order-reports.js';
 import { NOTIFICATIONS } from '../../proto/services.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { LedgerApi, OutboxTask } from '../ledger/ledger-api.js';
-import type { ListMessagesOptions, MessagesApi, OrderMessage } from './messages-api.js';
+import type { ListMessagesOptions, OrderMessage } from './messages-api.js';
 import type { ServiceCalls } from './service-calls.js';
 
 /** The largest page of `ledger.listOutbox`. */
@@ -13,12 +13,19 @@ const PAGE_ORDERS = 1_000;
 /** The number of orders whose notifications are resent concurrently. */
 const RESEND_CONCURRENCY = 8;
 
-export class Messages implements MessagesApi {
+export class Messages {
+  /** @internal */
   constructor(
     private readonly services: Pick<ServiceCalls, 'ask'>,
     private readonly ledger: Pick<LedgerApi, 'listOutbox'>,
   ) {}
 
+  /**
+   * Lists the notifications of the order `options.reference`. Without a reference, it lists the notifications of all orders that need
+   * an operator, because they were given up or because no mail server is configured. Only operators and services may omit the
+   * reference.
+   * @throws RailkvError ORDER_NOT_FOUND.
+   */
   async list(options: ListMessagesOptions = {}): Promise<readonly OrderMessage[]> {
     const { reference = '', buyer = '', limit = 0 } = options;
     const request = { reference, buyer, limit };
@@ -26,12 +33,23 @@ export class Messages implements MessagesApi {
     return messages.map(messageFrom);
   }
 
+  /**
+   * Resends a notification immediately on every channel that the buyer has. The result shows whether it was delivered. It is
+   * meant for operators.
+   * @param id The notification's id, or `REFERENCE#REVISION` together with the `buyer` option.
+   * @throws RailkvError ORDER_NOT_FOUND or INVALID_REQUEST.
+   */
   async resend(id: string, options: CallOptions & BuyerOption = {}): Promise<OrderMessage> {
     const { buyer = '' } = options;
     return messageFrom(await this.services.ask(NOTIFICATIONS.resend, { id, buyer }, options));
   }
 
-  async *resendGivenUp(options: CallOptions = {}): AsyncGenerator<OrderMessage, void, undefined> {
+  /**
+   * Resends every notification whose delivery was given up, oldest order first, and yields the result of each. A notification is sent only
+   * on the channels that failed. `timeoutMs` applies to each notification. After an error, call this method again to resend the rest.
+   * @throws RailkvError UNREACHABLE after the last result, if a node did not list its notifications.
+   */
+  async *resendGivenUp(options: CallOptions = {}): AsyncIterable<OrderMessage> {
     for await (const page of this.#givenUp(options))
       for (let at = 0; at < page.length; at += RESEND_CONCURRENCY) {
         const tasks = page.slice(at, at + RESEND_CONCURRENCY);

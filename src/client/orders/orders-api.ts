@@ -1,182 +1,18 @@
 /** Types of the orders API, which sells tickets at a price through the order and payment services. */
-import type { BuyerOption, CallOptions, ReadLevel } from '../call-options.js';
+
+import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { RefundTerms } from '../types/money-types.js';
-import type { BuyRequest, Order, Trip } from '../types/ticket-types.js';
-import type {
-  Booking,
-  ChangeQuote,
-  ChangeRequest,
-  ItineraryRequest,
-  WaitingRequest,
-} from './booking-types.js';
+import type { Order } from '../types/ticket-types.js';
+import type { Booking } from './booking-types.js';
+import type { Orders } from './orders.js';
 
 /**
  * Sells tickets at a price: fares, orders, payments and refunds. Amounts are integers in the currency's smallest unit, and
  * `formatAmount` formats them for display. Calls discover the services automatically, and reject with SERVICES_AWAY if none is
  * running.
+ * @interface
  */
-export interface OrdersApi {
-  /** Returns true if an order service is running, which means that tickets are sold at a price. */
-  available(options?: CallOptions): Promise<boolean>;
-
-  /** Returns the fares per passenger for each trip, in the order of `trips`. Any `Offer` from a search is a valid trip. */
-  fares(trips: readonly Trip[], options?: CallOptions): Promise<readonly TripFares[]>;
-
-  /**
-   * Reports whether the fares are trial fares, which railkv has invented (`railkv start --trial-fares`).
-   * @internal
-   */
-  hasTrialFares(options?: CallOptions): Promise<boolean>;
-
-  /** Returns the terms under which tickets are sold at present. Show them to a buyer before the payment. */
-  terms(options?: CallOptions): Promise<SaleTerms>;
-
-  /** Returns the passengers that the buyer has saved for later orders. */
-  savedPassengers(options?: CallOptions & BuyerOption): Promise<readonly SavedPassenger[]>;
-
-  /**
-   * Removes and saves passengers atomically, and returns the new list. The call is idempotent. A buyer can save 20 passengers.
-   * @throws RailkvError INVALID_REQUEST.
-   */
-  updateSavedPassengers(
-    changes: SavedPassengerChanges,
-    options?: CallOptions & BuyerOption,
-  ): Promise<readonly SavedPassenger[]>;
-
-  /**
-   * Returns the passenger id of each of 1 to 5 identity documents. A document has the same id in the shop, the HTTP API, the SDK and the
-   * CLI, and its number is not stored. `normalizeDocument` describes which spellings count as the same number.
-   * @throws RailkvError INVALID_REQUEST, with the position of an invalid number in `metadata.index`.
-   */
-  passengerIds(documents: readonly string[], options?: CallOptions): Promise<readonly string[]>;
-
-  /**
-   * Places an order, which holds seats until it is paid or its payment deadline passes.
-   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, PASS_REQUIRED, NOT_YOUR_TURN, or a reason of `tickets.buy`, and
-   *   with `replaces` also ORDER_NOT_FOUND or NOT_A_HOLD. After UNKNOWN the order may exist: repeat the call with the error's `metadata.requestId` as `key` to find out.
-   */
-  place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder>;
-
-  /**
-   * Does the work of `place` and `pay` in one call to the service. The order is returned as it was before its payment began. `payment`
-   * is absent if there is nothing to pay, because the order is free, or a repeated key names an order that is paid or has ended.
-   * @throws RailkvError A reason of `place` or `pay`. If only the payment failed, `metadata.placed` is the reference of the order,
-   *   which you can still `pay` or `cancel`.
-   */
-  checkout(request: BuyRequest & PlaceOptions & PayOptions): Promise<PlacedOrder>;
-
-  /**
-   * Holds the seats of a journey with changes or of a return trip, on all legs or on none. It returns the first leg, with the total
-   * price. `pay` and `cancel` act on all legs together.
-   * @throws RailkvError BAD_CONNECTION, or a reason of `place`. `metadata.leg` is the position of the refused leg.
-   */
-  placeItinerary(request: ItineraryRequest): Promise<PlacedOrder>;
-
-  /**
-   * Joins the waitlist of up to five trains. It returns the dearest choice, which the buyer prepays with `pay`. The first choice that has
-   * seats is sold, and the difference is refunded. If none gets seats, or after `cancel`, the whole prepayment is refunded.
-   * @throws RailkvError WAITLIST_FULL, WAITLIST_CLOSED, or a reason of `place` other than SOLD_OUT.
-   */
-  placeWaiting(request: WaitingRequest): Promise<PlacedOrder>;
-
-  /**
-   * Calculates what changing tickets to another train would cost now. It changes nothing, and does not check that seats are free.
-   * @throws RailkvError ALREADY_CHANGED, ALREADY_CHECKED, BAD_CONNECTION, NO_FARE, or a reason of `quoteRefund`.
-   */
-  quoteChange(reference: string, request: ChangeRequest): Promise<ChangeQuote>;
-
-  /**
-   * Changes tickets at the quoted cost, and returns the new order. If the quote has an amount `toPay`, pay the new order with `pay`. The
-   * old tickets stay valid until the new ones are certain.
-   * @throws RailkvError PRICE_CHANGED, TRANSFER_REFUSED, or a reason of `quoteChange` or `place`.
-   */
-  change(
-    reference: string,
-    quote: Pick<ChangeQuote, 'toPay' | 'back'>,
-    request: ChangeRequest,
-  ): Promise<PlacedOrder>;
-
-  /**
-   * Returns the payment link of an order. The call is idempotent: it always returns the same payment.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, NOT_A_HOLD or SALE_CLOSED, and for a change also
-   *   ALREADY_CHECKED or TRANSFER_REFUSED.
-   */
-  pay(reference: string, options?: PayOptions): Promise<PaymentLink>;
-
-  /**
-   * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
-   * @param options.barcodes Also returns the barcodes of the sold tickets.
-   * @param options.skipProvider Returns the order as it is stored. Use it for frequent polls: the provider's webhook updates the order too.
-   * @param options.read `stale` also works while the order's group has no quorum. The order may then be out of date, and comes without
-   *   barcodes, a check of its payment, and the other orders of its booking.
-   * @throws RailkvError ORDER_NOT_FOUND.
-   */
-  get(
-    reference: string,
-    options?: CallOptions &
-      BuyerOption & {
-        readonly barcodes?: boolean;
-        readonly skipProvider?: boolean;
-        readonly read?: ReadLevel;
-      },
-  ): Promise<PlacedOrder>;
-
-  /** Returns one page of a buyer's orders, newest first. */
-  list(options?: ListOrdersOptions): Promise<OrderPage>;
-
-  /**
-   * Cancels an order that has not been paid, or that is on the waitlist, with all its legs or choices.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED.
-   */
-  cancel(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
-
-  /**
-   * Calculates the refund that cancelling the tickets would yield now, by the terms under which they were sold. It changes nothing.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED, ALREADY_CHECKED or DEPARTED.
-   */
-  quoteRefund(reference: string, options?: RefundOptions): Promise<RefundQuote>;
-
-  /**
-   * Cancels tickets and refunds the amount that `quoteRefund` returned.
-   * @throws RailkvError PRICE_CHANGED if the amount has changed since the quote, or a reason of `quoteRefund`.
-   */
-  refund(reference: string, quote: Pick<RefundQuote, 'back'>, options?: RefundOptions): Promise<PlacedOrder>;
-
-  /**
-   * For staff: cancels tickets and refunds their whole fare, whatever their terms, and also after departure. It needs the role
-   * `clerk`, `operator` or `service`.
-   * @param reason Why no fee is charged, in 1 to 200 characters. It is written to the audit record of the call.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD or ALREADY_REFUNDED.
-   */
-  refundInFull(reference: string, reason: string, options?: RefundOptions): Promise<PlacedOrder>;
-
-  /** Returns the contact details to which the buyer's notifications are sent. */
-  contact(options?: CallOptions & BuyerOption): Promise<OrderContact>;
-
-  /**
-   * Replaces the buyer's contact details: an omitted e-mail address or webhook is removed, and `{}` deletes the contact. If the call
-   * generates a webhook secret, the result contains it. It is never returned again.
-   * @throws RailkvError INVALID_REQUEST.
-   */
-  setContact(contact: Partial<OrderContact>, options?: CallOptions & BuyerOption): Promise<OrderContact>;
-
-  /**
-   * Atomically changes the given contact details, and leaves the others as they are. `''` removes the e-mail address or the webhook.
-   * The result is that of `setContact`.
-   * @throws RailkvError INVALID_REQUEST.
-   */
-  updateContact(
-    changes: Pick<OrderContact, 'email' | 'webhook' | 'secret' | 'language'>,
-    options?: CallOptions & BuyerOption,
-  ): Promise<OrderContact>;
-
-  /**
-   * Deletes a buyer's contact details, saved passengers and order list. The orders stay until their runs are retired. The call is
-   * idempotent and audited, and needs the role `operator` or `service`. docs/running.md lists the data that remains.
-   * @throws RailkvError BUYER_UNSETTLED or INVALID_REQUEST.
-   */
-  eraseBuyer(buyer: string, options?: EraseBuyerOptions): Promise<BuyerErasure>;
-}
+export type OrdersApi = Pick<Orders, keyof Orders>;
 
 /** The terms under which tickets are sold. */
 export interface SaleTerms {

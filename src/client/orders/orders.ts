@@ -4,7 +4,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { ORDERS, PAYMENTS } from '../../proto/services.js';
 import { formatOrderReference } from '../../rules/orders/order-reference.js';
-import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { BuyerOption, CallOptions, ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { NOT_AFTER_MS_MAX } from '../delivery/command.js';
 import { makeOrderId } from '../delivery/request-id.js';
@@ -27,7 +27,6 @@ import type {
   ListOrdersOptions,
   OrderContact,
   OrderPage,
-  OrdersApi,
   PaymentLink,
   PayOptions,
   PlacedOrder,
@@ -49,11 +48,12 @@ const TRIPS_MAX = 256;
 /** For how many unpaid orders the client remembers the process that placed them. */
 const PLACED_MAX = 4_096;
 
-export class Orders implements OrdersApi {
+export class Orders {
   /** The process that placed each recent order, oldest first. It can begin the payment without reading the order. */
   readonly #placedAt = new Map<string, string>();
   readonly #purchases: Purchases;
 
+  /** @internal */
   constructor(
     private readonly context: ClientContext,
     private readonly services: ServiceCalls,
@@ -62,6 +62,7 @@ export class Orders implements OrdersApi {
     this.#purchases = new Purchases(commands);
   }
 
+  /** Returns true if an order service is running, which means that tickets are sold at a price. */
   async available(options: CallOptions = {}): Promise<boolean> {
     try {
       await this.services.ask(ORDERS.fares, { journeys: [] }, options);
@@ -72,10 +73,15 @@ export class Orders implements OrdersApi {
     }
   }
 
+  /**
+   * Reports whether the fares are trial fares, which railkv has invented (`railkv start --trial-fares`).
+   * @internal
+   */
   async hasTrialFares(options: CallOptions = {}): Promise<boolean> {
     return (await this.services.ask(ORDERS.fares, { journeys: [] }, options)).trial;
   }
 
+  /** Returns the fares per passenger for each trip, in the order of `trips`. Any `Offer` from a search is a valid trip. */
   async fares(trips: readonly Trip[], options: CallOptions = {}): Promise<readonly TripFares[]> {
     const found: TripFares[] = [];
     for (let at = 0; at < trips.length; at += TRIPS_MAX) {
@@ -93,6 +99,7 @@ export class Orders implements OrdersApi {
     return found;
   }
 
+  /** Returns the terms under which tickets are sold at present. Show them to a buyer before the payment. */
   async terms(options: CallOptions = {}): Promise<SaleTerms> {
     const { refundTerms, conditions } = await this.services.ask(ORDERS.fares, { journeys: [] }, options);
     return {
@@ -105,14 +112,20 @@ export class Orders implements OrdersApi {
     };
   }
 
+  /** Returns the passengers that the buyer has saved for later orders. */
   async savedPassengers(options: CallOptions & BuyerOption = {}): Promise<readonly SavedPassenger[]> {
     return savedFrom(await this.services.ask(ORDERS.listPassengers, { buyer: options.buyer ?? '' }, options));
   }
 
+  /**
+   * Removes and saves passengers atomically, and returns the new list. The call is idempotent. A buyer can save 20 passengers.
+   * @throws RailkvError INVALID_REQUEST.
+   */
   async updateSavedPassengers(
-    { save = [], remove = [] }: SavedPassengerChanges,
+    changes: SavedPassengerChanges,
     options: CallOptions & BuyerOption = {},
   ): Promise<readonly SavedPassenger[]> {
+    const { save = [], remove = [] } = changes;
     const message = {
       buyer: options.buyer ?? '',
       save: save.map(({ id = '', document = '', label, kind = '' }) => ({
@@ -126,15 +139,31 @@ export class Orders implements OrdersApi {
     return savedFrom(await this.services.ask(ORDERS.updatePassengers, message, options));
   }
 
+  /**
+   * Returns the passenger id of each of 1 to 5 identity documents. A document has the same id in the shop, the HTTP API, the SDK and the
+   * CLI, and its number is not stored. `normalizeDocument` describes which spellings count as the same number.
+   * @throws RailkvError INVALID_REQUEST, with the position of an invalid number in `metadata.index`.
+   */
   async passengerIds(documents: readonly string[], options: CallOptions = {}): Promise<readonly string[]> {
     const request = { documents: [...documents] };
     return (await this.services.ask(ORDERS.identifyPassengers, request, options)).passengerIds;
   }
 
+  /**
+   * Places an order, which holds seats until it is paid or its payment deadline passes.
+   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, PASS_REQUIRED, NOT_YOUR_TURN, or a reason of `tickets.buy`, and
+   *   with `replaces` also ORDER_NOT_FOUND or NOT_A_HOLD. After UNKNOWN the order may exist: repeat the call with the error's `metadata.requestId` as `key` to find out.
+   */
   async place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder> {
     return await this.#placeSingle(request, this.context.commandDeadline(request));
   }
 
+  /**
+   * Does the work of `place` and `pay` in one call to the service. The order is returned as it was before its payment began. `payment`
+   * is absent if there is nothing to pay, because the order is free, or a repeated key names an order that is paid or has ended.
+   * @throws RailkvError A reason of `place` or `pay`. If only the payment failed, `metadata.placed` is the reference of the order,
+   *   which you can still `pay` or `cancel`.
+   */
   async checkout(request: BuyRequest & PlaceOptions & PayOptions): Promise<PlacedOrder> {
     const deadline = this.context.commandDeadline(request);
     const placed = await this.#placeSingle(request, deadline, pageOf(request));
@@ -159,18 +188,32 @@ export class Orders implements OrdersApi {
     return await this.#place(request, body, purchase, deadline);
   }
 
+  /**
+   * Holds the seats of a journey with changes or of a return trip, on all legs or on none. It returns the first leg, with the total
+   * price. `pay` and `cancel` act on all legs together.
+   * @throws RailkvError BAD_CONNECTION, or a reason of `place`. `metadata.leg` is the position of the refused leg.
+   */
   async placeItinerary(request: ItineraryRequest): Promise<PlacedOrder> {
     const deadline = this.context.commandDeadline(request);
     const itinerary = await this.#purchases.itinerary(request, deadline);
     return await this.#place(request, { itinerary }, itinerary.legs?.[0], deadline);
   }
 
+  /**
+   * Joins the waitlist of up to five trains. It returns the dearest choice, which the buyer prepays with `pay`. The first choice that has
+   * seats is sold, and the difference is refunded. If none gets seats, or after `cancel`, the whole prepayment is refunded.
+   * @throws RailkvError WAITLIST_FULL, WAITLIST_CLOSED, or a reason of `place` other than SOLD_OUT.
+   */
   async placeWaiting(request: WaitingRequest): Promise<PlacedOrder> {
     const deadline = this.context.commandDeadline(request);
     const waitlist = await this.#purchases.waitlist(request, deadline);
     return await this.#place(request, { waitlist }, waitlist.choices?.[0], deadline);
   }
 
+  /**
+   * Calculates what changing tickets to another train would cost now. It changes nothing, and does not check that seats are free.
+   * @throws RailkvError ALREADY_CHANGED, ALREADY_CHECKED, BAD_CONNECTION, NO_FARE, or a reason of `quoteRefund`.
+   */
   async quoteChange(reference: string, request: ChangeRequest): Promise<ChangeQuote> {
     const deadline = this.context.commandDeadline(request);
     const message = {
@@ -181,11 +224,17 @@ export class Orders implements OrdersApi {
     return changeQuoteFrom(await this.services.ask(ORDERS.quoteChange, message, call));
   }
 
+  /**
+   * Changes tickets at the quoted cost, and returns the new order. If the quote has an amount `toPay`, pay the new order with `pay`. The
+   * old tickets stay valid until the new ones are certain.
+   * @throws RailkvError PRICE_CHANGED, TRANSFER_REFUSED, or a reason of `quoteChange` or `place`.
+   */
   async change(
     reference: string,
-    { toPay, back }: Pick<ChangeQuote, 'toPay' | 'back'>,
+    quote: Pick<ChangeQuote, 'toPay' | 'back'>,
     request: ChangeRequest,
   ): Promise<PlacedOrder> {
+    const { toPay, back } = quote;
     const deadline = this.context.commandDeadline(request);
     const change = { ...(await this.#purchases.change(reference, request, deadline)), toPay, back };
     return await this.#place(request, { change }, change.purchase, deadline);
@@ -250,6 +299,11 @@ export class Orders implements OrdersApi {
     this.#placedAt.delete(oldest);
   }
 
+  /**
+   * Returns the payment link of an order. The call is idempotent: it always returns the same payment.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, NOT_A_HOLD or SALE_CLOSED, and for a change also
+   *   ALREADY_CHECKED or TRANSFER_REFUSED.
+   */
   async pay(reference: string, options: PayOptions = {}): Promise<PaymentLink> {
     const request = { ...orderRequest(reference, options), ...pageOf(options) };
     const preferred = this.#placedAt.get(reference);
@@ -257,7 +311,23 @@ export class Orders implements OrdersApi {
     return linkFrom(await this.services.ask(PAYMENTS.begin, request, { ...options, preferred }));
   }
 
-  async get(reference: string, options: Parameters<OrdersApi['get']>[1] = {}): Promise<PlacedOrder> {
+  /**
+   * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
+   * @param options.barcodes Also returns the barcodes of the sold tickets.
+   * @param options.skipProvider Returns the order as it is stored. Use it for frequent polls: the provider's webhook updates the order too.
+   * @param options.read `stale` also works while the order's group has no quorum. The order may then be out of date, and comes without
+   *   barcodes, a check of its payment, and the other orders of its booking.
+   * @throws RailkvError ORDER_NOT_FOUND.
+   */
+  async get(
+    reference: string,
+    options: CallOptions &
+      BuyerOption & {
+        readonly barcodes?: boolean;
+        readonly skipProvider?: boolean;
+        readonly read?: ReadLevel;
+      } = {},
+  ): Promise<PlacedOrder> {
     const request = {
       ...orderRequest(reference, options),
       ...(options.barcodes && { barcodes: true }),
@@ -278,6 +348,7 @@ export class Orders implements OrdersApi {
     return { ...placedFrom(placed), ...(barcodes.length > 0 && { barcodes }) };
   }
 
+  /** Returns one page of a buyer's orders, newest first. */
   async list(options: ListOrdersOptions = {}): Promise<OrderPage> {
     const { buyer = '', limit = 0, before = 0 } = options;
     const page = await this.services.ask(ORDERS.list, { buyer, limit, before }, options);
@@ -288,12 +359,20 @@ export class Orders implements OrdersApi {
     };
   }
 
+  /**
+   * Cancels an order that has not been paid, or that is on the waitlist, with all its legs or choices.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED.
+   */
   cancel(reference: string, options: CallOptions & BuyerOption = {}): Promise<PlacedOrder> {
     return this.#atMostOnce('ALREADY_CANCELLED', reference, options, (failed) =>
       this.services.ask(ORDERS.cancel, orderRequest(reference, options), options, failed),
     );
   }
 
+  /**
+   * Calculates the refund that cancelling the tickets would yield now, by the terms under which they were sold. It changes nothing.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED, ALREADY_CHECKED or DEPARTED.
+   */
   async quoteRefund(reference: string, options: RefundOptions = {}): Promise<RefundQuote> {
     const message = { ...orderRequest(reference, options), ...passengerSelection(options) };
     const quote = await this.services.ask(ORDERS.quoteRefund, message, options);
@@ -311,11 +390,16 @@ export class Orders implements OrdersApi {
     };
   }
 
+  /**
+   * Cancels tickets and refunds the amount that `quoteRefund` returned.
+   * @throws RailkvError PRICE_CHANGED if the amount has changed since the quote, or a reason of `quoteRefund`.
+   */
   async refund(
     reference: string,
-    { back }: Pick<RefundQuote, 'back'>,
+    quote: Pick<RefundQuote, 'back'>,
     options: RefundOptions = {},
   ): Promise<PlacedOrder> {
+    const { back } = quote;
     const message = {
       ...orderRequest(reference, options),
       ...passengerSelection(options),
@@ -327,6 +411,12 @@ export class Orders implements OrdersApi {
     );
   }
 
+  /**
+   * For staff: cancels tickets and refunds their whole fare, whatever their terms, and also after departure. It needs the role
+   * `clerk`, `operator` or `service`.
+   * @param reason Why no fee is charged, in 1 to 200 characters. It is written to the audit record of the call.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD or ALREADY_REFUNDED.
+   */
   async refundInFull(reference: string, reason: string, options: RefundOptions = {}): Promise<PlacedOrder> {
     const message = {
       ...orderRequest(reference, options),
@@ -338,11 +428,17 @@ export class Orders implements OrdersApi {
     );
   }
 
+  /** Returns the contact details to which the buyer's notifications are sent. */
   async contact(options: CallOptions & BuyerOption = {}): Promise<OrderContact> {
     const { buyer = '' } = options;
     return contactFrom(await this.services.ask(ORDERS.getContact, { buyer }, options));
   }
 
+  /**
+   * Replaces the buyer's contact details: an omitted e-mail address or webhook is removed, and `{}` deletes the contact. If the call
+   * generates a webhook secret, the result contains it. It is never returned again.
+   * @throws RailkvError INVALID_REQUEST.
+   */
   async setContact(
     contact: Partial<OrderContact>,
     options: CallOptions & BuyerOption = {},
@@ -352,23 +448,36 @@ export class Orders implements OrdersApi {
     return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
   }
 
+  /**
+   * Atomically changes the given contact details, and leaves the others as they are. `''` removes the e-mail address or the webhook.
+   * The result is that of `setContact`.
+   * @throws RailkvError INVALID_REQUEST.
+   */
   async updateContact(
-    { email, webhook, secret = '', language = '' }: OrderContact,
-    options: CallOptions & BuyerOption & { readonly auditSeller?: string } = {},
+    changes: Pick<OrderContact, 'email' | 'webhook' | 'secret' | 'language'>,
+    options: CallOptions & BuyerOption = {},
   ): Promise<OrderContact> {
+    const { email, webhook, secret = '', language = '' } = changes;
+    // Only the gateway passes this option.
+    const { auditSeller }: BuyerOption & { readonly auditSeller?: string } = options;
     const message = {
       buyer: options.buyer ?? '',
       email: email ?? '',
       webhook: webhook ?? '',
       keepEmail: email === undefined,
       keepWebhook: webhook === undefined,
-      ...(options.auditSeller && { auditSeller: options.auditSeller }),
+      ...(auditSeller && { auditSeller }),
       secret,
       language,
     };
     return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
   }
 
+  /**
+   * Deletes a buyer's contact details, saved passengers and order list. The orders stay until their runs are retired. The call is
+   * idempotent and audited, and needs the role `operator` or `service`. docs/running.md lists the data that remains.
+   * @throws RailkvError BUYER_UNSETTLED or INVALID_REQUEST.
+   */
   async eraseBuyer(buyer: string, options: EraseBuyerOptions = {}): Promise<BuyerErasure> {
     const { dryRun = false, force = false } = options;
     const erasure = await this.services.ask(ORDERS.eraseBuyer, { buyer, dryRun, force }, options);

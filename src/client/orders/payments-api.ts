@@ -1,52 +1,13 @@
 /** Types of the payments API, with which operators retry refunds and reconcile payments. Buyers pay through `orders`. */
-import type { BuyerOption, CallOptions } from '../call-options.js';
-import type { Order } from '../types/ticket-types.js';
 
-/** Operator calls of the payment service. */
-export interface PaymentsApi {
-  /**
-   * Retries the failed refunds of an order. The `money.debts` of the returned order show whether they succeeded.
-   * @param options.notPaid States that the buyer was not paid another way. An order from before a restore or a recovery needs it,
-   *   because the note that closed its refund may be lost.
-   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund or needs `notPaid`.
-   */
-  retryRefunds(
-    reference: string,
-    options?: CallOptions & BuyerOption & { readonly notPaid?: boolean },
-  ): Promise<Order>;
+import type { CallOptions } from '../call-options.js';
+import type { Payments } from './payments.js';
 
-  /**
-   * Compares the provider's payments with the orders and fixes the differences. It is safe to stop and restart at any time. The
-   * default timeout is one hour.
-   * @throws RailkvError INVALID_REQUEST after a restore, if the former cluster may still be running.
-   */
-  reconcile(options?: ReconcileOptions): AsyncIterable<ReconcileProgress>;
-
-  /** Lists the differences that need an operator, and the buyers of lost orders who have not been notified. */
-  differences(options?: CallOptions & { readonly limit?: number }): Promise<OpenDifferences>;
-
-  /**
-   * Closes the open differences of a payment, such as a chargeback. Reconciliation neither reports nor repairs them afterwards.
-   * @param note How they were settled, for the audit record: 1 to 200 characters.
-   * @throws RailkvError INVALID_REQUEST if the payment has no open difference.
-   */
-  closeDifference(payment: string, note: string, options?: CallOptions): Promise<void>;
-
-  /**
-   * Closes the failed refunds of an order. They keep the state `failed` and get the `note`, and can no longer be retried.
-   * @param note How they were settled, such as "paid by bank transfer": 1 to 200 characters. The buyer can read it.
-   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund.
-   */
-  closeRefunds(reference: string, note: string, options?: CallOptions & BuyerOption): Promise<Order>;
-
-  /**
-   * Lets the order service take orders although the payments have not been reconciled since a restore or a recovery.
-   * @param reason Why the sale cannot wait, for the audit record: 1 to 200 characters.
-   * @returns false if neither was waiting for reconciliation.
-   * @throws RailkvError NO_LEADER if a recovered group has no leader, and so still refuses purchases.
-   */
-  resumeSales(reason: string, options?: CallOptions): Promise<boolean>;
-}
+/**
+ * Operator calls of the payment service.
+ * @interface
+ */
+export type PaymentsApi = Pick<Payments, keyof Payments>;
 
 /** Options of `payments.reconcile`. */
 export interface ReconcileOptions extends CallOptions {

@@ -8,7 +8,6 @@ import type { Order } from '../types/ticket-types.js';
 import type {
   OpenDifferences,
   PaymentDifference,
-  PaymentsApi,
   ReconcileOptions,
   ReconcileProgress,
 } from './payments-api.js';
@@ -17,9 +16,16 @@ import type { ServiceCalls } from './service-calls.js';
 /** The timeout is long because reconciliation compares only a few hundred payments per second. */
 const RECONCILE_TIMEOUT_MS = 3_600_000;
 
-export class Payments implements PaymentsApi {
+export class Payments {
+  /** @internal */
   constructor(private readonly services: ServiceCalls) {}
 
+  /**
+   * Retries the failed refunds of an order. The `money.debts` of the returned order show whether they succeeded.
+   * @param options.notPaid States that the buyer was not paid another way. An order from before a restore or a recovery needs it,
+   *   because the note that closed its refund may be lost.
+   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund or needs `notPaid`.
+   */
   async retryRefunds(
     reference: string,
     options: CallOptions & BuyerOption & { readonly notPaid?: boolean } = {},
@@ -30,10 +36,9 @@ export class Payments implements PaymentsApi {
     return orderFrom(order);
   }
 
-  async differences({
-    limit = 0,
-    ...call
-  }: CallOptions & { readonly limit?: number } = {}): Promise<OpenDifferences> {
+  /** Lists the differences that need an operator, and the buyers of lost orders who have not been notified. */
+  async differences(options: CallOptions & { readonly limit?: number } = {}): Promise<OpenDifferences> {
+    const { limit = 0, ...call } = options;
     const { differences, unnotified, more } = await this.services.ask(
       PAYMENTS.listDifferences,
       { limit },
@@ -57,10 +62,20 @@ export class Payments implements PaymentsApi {
     };
   }
 
+  /**
+   * Closes the open differences of a payment, such as a chargeback. Reconciliation neither reports nor repairs them afterwards.
+   * @param note How they were settled, for the audit record: 1 to 200 characters.
+   * @throws RailkvError INVALID_REQUEST if the payment has no open difference.
+   */
   async closeDifference(payment: string, note: string, options: CallOptions = {}): Promise<void> {
     await this.services.ask(PAYMENTS.closeDifference, { payment, note }, options);
   }
 
+  /**
+   * Closes the failed refunds of an order. They keep the state `failed` and get the `note`, and can no longer be retried.
+   * @param note How they were settled, such as "paid by bank transfer": 1 to 200 characters. The buyer can read it.
+   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund.
+   */
   async closeRefunds(
     reference: string,
     note: string,
@@ -71,11 +86,22 @@ export class Payments implements PaymentsApi {
     return orderFrom(order);
   }
 
+  /**
+   * Lets the order service take orders although the payments have not been reconciled since a restore or a recovery.
+   * @param reason Why the sale cannot wait, for the audit record: 1 to 200 characters.
+   * @returns false if neither was waiting for reconciliation.
+   * @throws RailkvError NO_LEADER if a recovered group has no leader, and so still refuses purchases.
+   */
   async resumeSales(reason: string, options: CallOptions = {}): Promise<boolean> {
     return (await this.services.ask(PAYMENTS.resumeSales, { reason }, options)).unreconciled;
   }
 
-  async *reconcile(options: ReconcileOptions = {}): AsyncGenerator<ReconcileProgress, void, undefined> {
+  /**
+   * Compares the provider's payments with the orders and fixes the differences. It is safe to stop and restart at any time. The
+   * default timeout is one hour.
+   * @throws RailkvError INVALID_REQUEST after a restore, if the former cluster may still be running.
+   */
+  async *reconcile(options: ReconcileOptions = {}): AsyncIterable<ReconcileProgress> {
     const {
       sinceMs = 0,
       dryRun = false,

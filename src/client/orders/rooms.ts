@@ -20,7 +20,6 @@ import type {
   Room,
   RoomSettings,
   RoomSettingsList,
-  RoomsApi,
   WaitForTurnOptions,
 } from './rooms-api.js';
 import type { ServiceCalls } from './service-calls.js';
@@ -31,13 +30,19 @@ const CONFIRM_POLL_MS = 50;
 /** How long `waitForTurn` pauses after a failed read. Further failures back off to the last interval, so that an outage adds no load. */
 const OUTAGE_POLL_MS = 2_000;
 
-export class Rooms implements RoomsApi {
+export class Rooms {
+  /** @internal */
   constructor(
     private readonly context: ClientContext,
     private readonly placement: Placement,
     private readonly services: Pick<ServiceCalls, 'ask'>,
   ) {}
 
+  /**
+   * Creates a room. From then on, its runs are sold only to admitted buyers. The call is idempotent and audited, and needs the role
+   * `operator` or `railway` and the sales mode `paid`.
+   * @throws RailkvError ROOM_EXISTS or INVALID_REQUEST.
+   */
   async create(room: NewRoom, options: CallOptions = {}): Promise<CreatedRoom> {
     const { id, date, line = '', opensMs, endsMs, rateMax, sellers = [] } = room;
     if (room.line === '')
@@ -51,19 +56,38 @@ export class Rooms implements RoomsApi {
     return { ...roomSettingsFromWire(created.room ?? {}), unconfirmed };
   }
 
+  /**
+   * Stops admitting buyers. Buyers can still join, and admitted buyers can still order. A paused room does
+   * not run out.
+   * @throws RailkvError ROOM_NOT_FOUND.
+   */
   async pause(id: string, options: CallOptions = {}): Promise<RoomSettings> {
     return roomSettingsFromWire((await this.#change({ pause: id }, options)).room ?? {});
   }
 
+  /**
+   * Admits buyers again, for the time that remained when the room was paused.
+   * @throws RailkvError ROOM_NOT_FOUND.
+   */
   async resume(id: string, options: CallOptions = {}): Promise<RoomSettings> {
     return roomSettingsFromWire((await this.#change({ resume: id }, options)).room ?? {});
   }
 
+  /**
+   * Gives a room a later end, and keeps its queue and passes. During a pause it sets `plannedEndsMs`. The call is idempotent.
+   * @param endsMs The new end, in milliseconds since the epoch.
+   * @throws RailkvError ROOM_NOT_FOUND or INVALID_REQUEST.
+   */
   async extend(id: string, endsMs: number, options: CallOptions = {}): Promise<RoomSettings> {
     checkNumbers({ endsMs });
     return roomSettingsFromWire((await this.#change({ extend: { id, timeMs: endsMs } }, options)).room ?? {});
   }
 
+  /**
+   * Gives a room a later opening, moves its end equally, and keeps its passes. The call is idempotent.
+   * @param opensMs The new opening, in milliseconds since the epoch.
+   * @throws RailkvError ROOM_NOT_FOUND, or INVALID_REQUEST from 15 s before the lottery.
+   */
   async postpone(id: string, opensMs: number, options: CallOptions = {}): Promise<RoomSettings> {
     checkNumbers({ opensMs });
     return roomSettingsFromWire(
@@ -71,17 +95,29 @@ export class Rooms implements RoomsApi {
     );
   }
 
+  /**
+   * Adds runs of other service dates to a room, such as one that leaves at 00:30 on the room's date. They stay in it until it ends, even
+   * if their own service date has a room. A run need not be published yet. The call is idempotent, and waits up to 3 s until every
+   * node knows of the change.
+   * @throws RailkvError ROOM_NOT_FOUND or INVALID_REQUEST.
+   */
   async cover(id: string, runs: readonly RunKey[], options: CallOptions = {}): Promise<RoomSettings> {
     const { room, revision } = await this.#change({ cover: { id, runs: [...runs] } }, options);
     await this.#nodesWithout(revision, options);
     return roomSettingsFromWire(room ?? {});
   }
 
+  /** Deletes a room, so that its runs are sold without a pass. Returns undefined if there was no such room. */
   async end(id: string, options: CallOptions = {}): Promise<RoomSettings | undefined> {
     const { room } = await this.#change({ end: id }, options);
     return room ? roomSettingsFromWire(room) : undefined;
   }
 
+  /**
+   * Returns the settings of all rooms. They are read from a node, so the call needs no order service. Rooms whose end time has
+   * passed may be included.
+   * @param options.minRevision The `revision` of an earlier result. Nodes that have not reached this revision are skipped.
+   */
   async settings(options: CallOptions & { readonly minRevision?: number } = {}): Promise<RoomSettingsList> {
     const deadline = this.context.readDeadline(options);
     // A node that has just started has revision 0, and does not know the rooms yet.
@@ -96,12 +132,17 @@ export class Rooms implements RoomsApi {
     return { revision, rooms: rooms.map(roomSettingsFromWire), ...(recoveryEpoch > 0 && { recoveryEpoch }) };
   }
 
+  /** Returns the public state of the rooms that have not ended. Every role may call it. */
   async list(options: ListRoomsOptions = {}): Promise<readonly Room[]> {
     const { fresh = false, overloaded = false } = options;
     const { rooms } = await this.services.ask(ROOMS.list, { fresh, overloaded }, options);
     return rooms.map(roomFromWire);
   }
 
+  /**
+   * Returns the public state of one room.
+   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
+   */
   async get(id: string, options: ListRoomsOptions = {}): Promise<Room> {
     const find = async (fresh: boolean): Promise<Room | undefined> =>
       (await this.list({ ...options, fresh })).find((room) => room.id === id);
@@ -113,13 +154,23 @@ export class Rooms implements RoomsApi {
     });
   }
 
+  /**
+   * Puts a buyer into the queue. Keep the pass: joining again never gives a better place, and may give a worse one.
+   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
+   */
   async join(id: string, options: CallOptions & BuyerOption = {}): Promise<JoinedRoom> {
     const request = { room: id, buyer: options.buyer ?? '' };
     const { pass, room } = await this.services.ask(ROOMS.join, request, options);
     return { pass, room: roomFromWire(room ?? {}) };
   }
 
-  async waitForTurn(pass: string, { signal, onProgress }: WaitForTurnOptions = {}): Promise<void> {
+  /**
+   * Resolves when the holder of the pass is admitted, or when the room has ended. The call has no time limit, and keeps waiting
+   * while the services are unavailable.
+   * @throws RailkvError PASS_REQUIRED if the pass is malformed, or belongs to an earlier room with the same id.
+   */
+  async waitForTurn(pass: string, options: WaitForTurnOptions = {}): Promise<void> {
+    const { signal, onProgress } = options;
     const call = signal ? { signal } : {};
     const id = parsePass(pass)?.room;
     let failures = 0;

@@ -5,7 +5,7 @@ import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import type { SignedTicket } from '../../rules/orders/barcode.js';
 import type { ClusterApi, TicketsApi } from '../api.js';
-import type { CommandOptions } from '../call-options.js';
+import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
 import type { Reads } from '../delivery/reads.js';
@@ -17,11 +17,12 @@ import type { RunKey } from '../types/ticket-types.js';
 import { checkResultFrom, listedFrom } from './check-results.js';
 import { ManyRuns } from './many-runs.js';
 import type { CashPeriod, CashReport, ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
-import type { ChangedOrder, CheckResult, CheckUndoing, ListedOrder, StaffApi } from './staff-api.js';
+import type { ChangedOrder, CheckResult, CheckUndoing, ListedOrder } from './staff-api.js';
 
-export class Staff implements StaffApi {
+export class Staff {
   readonly #runs: ManyRuns;
 
+  /** @internal */
   constructor(
     private readonly context: ClientContext,
     private readonly reads: Reads,
@@ -33,20 +34,40 @@ export class Staff implements StaffApi {
     this.#runs = new ManyRuns(tickets, this, cluster);
   }
 
+  /**
+   * Returns the orders in which a passenger has a held or sold ticket, sorted by departure. It looks the passenger up in every run
+   * whose service date is `date`, and fails if any run cannot be read.
+   * @throws RailkvError INVALID_REQUEST or LINE_NOT_FOUND.
+   */
   findTickets(
     request: { readonly passenger: string; readonly date: string } & ManyRunsOptions,
   ): Promise<readonly ListedOrder[]> {
     return this.#runs.find(request.passenger || '', request.date || '', request);
   }
 
+  /**
+   * Adds up the tickets, money and load of a day's runs, as they are now. It fails if any run cannot be read, and names the lines
+   * whose runs are missing because they are archived. Runs are read one after another, so a report is not a snapshot while they are on sale.
+   * @throws RailkvError INVALID_REQUEST or LINE_NOT_FOUND.
+   */
   report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport> {
     return this.#runs.report(request);
   }
 
+  /**
+   * Adds up the payments that were received and the refunds that were sent in a period, whenever their orders were placed. It reads every
+   * run in the store.
+   * @throws RailkvError INVALID_REQUEST or LINE_NOT_FOUND.
+   */
   cashReport(request: CashPeriod & ManyRunsOptions): Promise<CashReport> {
     return this.#runs.cashReport(request);
   }
 
+  /**
+   * Follows the orders that are created or changed. Without a cursor, it begins with all orders that the store has. It does not report
+   * that an order was removed from the store.
+   * @throws RailkvError CURSOR_EXPIRED or LINE_NOT_FOUND.
+   */
   changes(options: LineFeedOptions = {}): AsyncIterable<ChangeBatch<ChangedOrder>> {
     return this.feeds.ofLines('orders', options, ({ orders }) =>
       orders.map(({ buyer, order, revision }) => ({
@@ -56,46 +77,63 @@ export class Staff implements StaffApi {
     );
   }
 
+  /**
+   * Records that a ticket was shown, and returns whether it is valid. Of several concurrent checks of a ticket, exactly one is `valid`.
+   * The caller must first verify the barcode with `BarcodeVerifier`, and compare its run with the train.
+   * @param options.atMs When the ticket was shown, for a check that was made offline. Defaults to the cluster's time. A time
+   *   more than a day in the future is rejected with INVALID_REQUEST. If staff have undone a check since that time, nothing is
+   *   recorded, and the verdict is `already-checked`.
+   * @throws RailkvError RUN_NOT_FOUND or RUN_RETIRED. After UNKNOWN, repeat the call with the same request id.
+   */
   async check(
-    signed: SignedTicket,
+    ticket: SignedTicket,
     options: CommandOptions & { readonly atMs?: number } = {},
   ): Promise<CheckResult> {
-    const {
-      run: { line, train, date },
-      buyer,
-      orderId,
-      createdMs,
-      ticket,
-    } = signed;
-    const checked = {
-      run: { line, train, date },
-      buyer,
-      orderId,
-      createdMs,
-      ticket,
-      atMs: options.atMs ?? 0,
-    };
-    return await this.commands.execute(runSubject(signed.run), { checked }, options, {
-      result: (answer) => checkResultFrom(answer, signed),
+    const { buyer, orderId, createdMs } = ticket;
+    const { line, train, date } = ticket.run;
+    const run = { line, train, date };
+    const checked = { run, buyer, orderId, createdMs, ticket: ticket.ticket, atMs: options.atMs ?? 0 };
+    return await this.commands.execute(runSubject(ticket.run), { checked }, options, {
+      result: (answer) => checkResultFrom(answer, ticket),
       expected: ['ORDER_NOT_FOUND'],
     });
   }
 
-  async undoCheck(
-    reference: string,
-    { buyer, passenger, reason, ...options }: CheckUndoing & CommandOptions,
-  ): Promise<ListedOrder> {
+  /**
+   * Removes the check of a ticket, so that it can be checked, changed or refunded again. The order's history gets the change
+   * `check undone` with the reason. It needs the role clerk or operator.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, or INVALID_REQUEST if the ticket has no check.
+   */
+  async undoCheck(reference: string, options: CheckUndoing & CommandOptions): Promise<ListedOrder> {
+    const { buyer, passenger, reason, ...call } = options;
     const { run, orderId } = requireOrderAddress(reference);
     const undoCheck = { run, orderId, buyer, passengerId: passenger, reason };
-    return await this.commands.execute(runSubject(run), { undoCheck }, options, {
+    return await this.commands.execute(runSubject(run), { undoCheck }, call, {
       result: ({ order, present }) => listedFrom(buyer, present ?? order),
     });
   }
 
+  /**
+   * Iterates over all orders that the store has for a run, including those that have ended. Pages of about 256 orders are fetched on
+   * demand, and `timeoutMs` applies to each page. No order is listed twice, but the list as a whole is not a snapshot. The reads are
+   * linearizable by default.
+   * @param options.passenger Lists only the order in which this passenger has a held or sold ticket. A run has at most one.
+   * @param options.orderId Lists only the orders with this id, which the audit log then names. Two buyers can have chosen the same id.
+   * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
+   */
   async *orders(
-    { line, train, date }: RunKey,
-    options: Parameters<StaffApi['orders']>[1] = {},
-  ): AsyncGenerator<ListedOrder, void, undefined> {
+    run: RunKey,
+    options: ReadCallOptions & {
+      readonly passenger?: string;
+      readonly orderId?: string;
+      /**
+       * Allows the node to leave out the orders without links.
+       * @internal
+       */
+      readonly onlyLinked?: boolean;
+    } = {},
+  ): AsyncIterable<ListedOrder> {
+    const { line, train, date } = run;
     // On the wire an empty id means all passengers.
     if (options.passenger === '')
       throw new RailkvError('INVALID_REQUEST', 'the passenger id is empty: omit it to list all orders');
