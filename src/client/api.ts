@@ -87,7 +87,6 @@ export type TicketsOperatorApi = Pick<
   | 'unblock'
   | 'sampleJourneys'
   | 'registerLines'
-  | 'recordFares'
   | 'publish'
   | 'setSale'
   | 'setSaleTimes'
