@@ -7,7 +7,7 @@ import type { FakeCluster } from '../testing/fake-cluster.js';
 import { PURCHASE, testClient } from '../testing/test-client.js';
 import { VirtualClock } from '../testing/virtual-clock.js';
 import { Backlog, WAITING_BYTES_MAX, WAITING_CALLS_MAX } from './backlog.js';
-import { CALLS_FLOOR, CallQueue, LANE_FLOOR } from './call-queue.js';
+import { CALLS_FLOOR, CallQueue, callPolicy, LANE_FLOOR } from './call-queue.js';
 
 const NOT_SENT = { reason: 'SERVER_BUSY', metadata: { sent: 'false' } };
 
@@ -18,7 +18,7 @@ const times = <T>(length: number, make: (at: number) => T): T[] =>
 function queued() {
   const clock = new VirtualClock();
   const lifetime = new Lifetime();
-  const queue = new CallQueue(clock, new Backlog(), ['SERVER_BUSY']);
+  const queue = new CallQueue(clock, new Backlog(), callPolicy(['SERVER_BUSY']));
   const begun: { readonly name: unknown; readonly end: () => void }[] = [];
   const call = (
     name: unknown,

@@ -1,8 +1,9 @@
 /** Queues the commands or the reads of one client by the group to which they go. */
+
 import type { ClientContext } from '../context.js';
 import type { Route } from '../routing/cluster-types.js';
 import type { Router } from '../routing/router.js';
-import { CallQueue, type QueuedCall } from './call-queue.js';
+import { CallQueue, callPolicy, type QueuedCall } from './call-queue.js';
 
 export class GroupCalls {
   readonly #routed: CallQueue;
@@ -13,8 +14,8 @@ export class GroupCalls {
     { env, backlog }: Pick<ClientContext, 'env' | 'backlog'>,
     private readonly router: Pick<Router, 'known' | 'routeFor'>,
   ) {
-    this.#routed = new CallQueue(env.clock, backlog, ['SERVER_BUSY', 'RATE_LIMITED']);
-    this.#lookups = new CallQueue(env.clock, backlog, []);
+    this.#routed = new CallQueue(env.clock, backlog, callPolicy(['SERVER_BUSY', 'RATE_LIMITED']));
+    this.#lookups = new CallQueue(env.clock, backlog, callPolicy([]));
   }
 
   /** @throws RailkvError The errors of `CallQueue.run` and `Router.routeFor`, which prove that the call was not sent, or its own. */

@@ -41,7 +41,7 @@ export class SecureChannels {
       });
     } catch (cause) {
       const encrypted = encryptedKeyFault(bytes(key ?? '').toString(), 'the key');
-      const why = encrypted ?? (cause instanceof Error ? cause.message : String(cause));
+      const why = encrypted ?? (Error.isError(cause) ? cause.message : String(cause));
       throw new RailkvError(
         'INVALID_REQUEST',
         `tls: a certificate or the key is not valid PEM, or they do not match: ${why}`,

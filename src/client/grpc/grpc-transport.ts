@@ -287,7 +287,7 @@ export class GrpcTransport implements ClientTransport {
     try {
       token = this.#token();
     } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause);
+      const why = Error.isError(cause) ? cause.message : String(cause);
       throw notSent('UNAUTHENTICATED', `the token function failed: ${why}`, cause);
     }
     if (token === undefined || TOKEN.test(token)) return token;
@@ -361,7 +361,7 @@ function fromServiceError(
   error: unknown,
   call: { readonly address: string; readonly isSecure: boolean; readonly timeoutMs?: number },
 ): RailkvError {
-  if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'number') {
+  if (!Error.isError(error) || !('code' in error) || typeof error.code !== 'number') {
     return new RailkvError('INTERNAL', `the call to ${call.address} ended without a response`, {
       cause: error,
     });

@@ -12,8 +12,9 @@ import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
 import { checkInteger, checkObject, checkString, invalidArgument } from '../arguments.js';
 import type { CallOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
+import type { CallQueue } from '../delivery/call-queue.js';
 import type { Reads } from '../delivery/reads.js';
-import { SearchGate } from '../delivery/search-gate.js';
+import { searchQueue } from '../delivery/search-queue.js';
 import type { OrdersApi } from '../orders/orders-api.js';
 import type { ServiceCalls } from '../orders/service-calls.js';
 import type { Deadline } from '../retry/deadline.js';
@@ -32,7 +33,7 @@ import { LegReads } from './leg-reads.js';
 
 export class Itineraries {
   /** Connections have their own limit, because they take much longer than a search for direct trains. */
-  readonly #gate: SearchGate;
+  readonly #queue: CallQueue;
 
   /** @internal */
   constructor(
@@ -42,7 +43,7 @@ export class Itineraries {
     private readonly services: Pick<ServiceCalls, 'ask'>,
     private readonly orders: Pick<OrdersApi, 'fares'>,
   ) {
-    this.#gate = new SearchGate(context.env.clock, context.directory, context.backlog);
+    this.#queue = searchQueue(context.env.clock, context.directory, context.backlog);
   }
 
   /**
@@ -61,9 +62,10 @@ export class Itineraries {
       checkInteger(request.afterMs ?? Math.ceil(this.context.env.clock.wallMs()), 'afterMs'),
     );
     const deadline = this.context.commandDeadline(request);
-    return await this.#gate.run(deadline, () =>
-      this.#search(request, { changes, passengers, afterMs }, deadline),
-    );
+    return await this.#queue.run(0, {
+      deadline,
+      begin: () => this.#search(request, { changes, passengers, afterMs }, deadline),
+    });
   }
 
   async #search(

@@ -3,13 +3,13 @@
  * the next plan must avoid.
  */
 
+import { mapPacked } from '../../env/map-packed.js';
 import { LONG_WAIT_MS, OBSTACLES_MAX } from '../../rules/orders/itinerary-limits.js';
 import { expectedArrivalMs, expectedDepartureMs } from '../../rules/trains/expected-times.js';
 import type { TripFares } from '../orders/orders-api.js';
 import { type KnownStation, ranksOf } from '../tickets/search.js';
 import type { Offer, RunKey } from '../types/ticket-types.js';
 import type { Itinerary, ItineraryTransfer } from './itineraries-api.js';
-import { mapPacked } from './map-packed.js';
 
 /** See `PlannedLeg` in itineraries.proto for the fields. */
 export interface PlannedLeg {

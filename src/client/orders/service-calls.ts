@@ -2,6 +2,7 @@
  * Calls the order, payment and notification services. Every call is idempotent, and is retried at another process if one is slow,
  * unreachable or not ready. The frequent calls share a batching stream to each process.
  */
+
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { isNotReady } from '../../proto/not-ready.js';
@@ -9,7 +10,7 @@ import { CALLS, type Method, NOTIFICATIONS, ORDERS, PAYMENTS, STREAMED_CALLS } f
 import type { CallOptions } from '../call-options.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
-import { CallQueue } from '../delivery/call-queue.js';
+import { CallQueue, callPolicy } from '../delivery/call-queue.js';
 import { CallStream } from '../delivery/call-stream.js';
 import type { Deadline } from '../retry/deadline.js';
 import { callWithRetries } from '../retry/retrying.js';
@@ -60,7 +61,7 @@ export class ServiceCalls {
   ) {
     this.#directory = new ServiceDirectory(context, placement);
     // RATE_LIMITED concerns one buyer, whose retries must not take the places of the other buyers.
-    this.#queue = new CallQueue(context.env.clock, context.backlog, ['SERVER_BUSY']);
+    this.#queue = new CallQueue(context.env.clock, context.backlog, callPolicy(['SERVER_BUSY']));
   }
 
   /**

@@ -9,7 +9,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { Attempt, CallMetadata } from '../client-transport.js';
 import { closedError, type Lifetime } from '../lifetime.js';
 
-/** The place that a search holds among the client's searches in flight (delivery/search-gate.ts). */
+/** The place that a search holds among the client's searches in flight (delivery/search-queue.ts). */
 export interface SearchPermit {
   /** Registers the read of a line, so that a line that does not respond cannot hold up other searches. */
   watch(line: string, read: Promise<unknown>): void;

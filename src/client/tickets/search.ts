@@ -3,6 +3,7 @@
  * name matches several stations, every pair is queried. A `wider` search also includes the other stations of a named
  * city, but only for trains that do not stop at an exact match.
  */
+
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
@@ -10,8 +11,9 @@ import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { SUGGESTIONS_MAX } from '../../rules/stations/station-names.js';
 import type { ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
+import type { CallQueue } from '../delivery/call-queue.js';
 import { asOfFrom, LEVELS, type Reads } from '../delivery/reads.js';
-import { SearchGate } from '../delivery/search-gate.js';
+import { searchQueue } from '../delivery/search-queue.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { Placement } from '../routing/placement.js';
 import type { Station, StationLines } from '../types/catalogue-types.js';
@@ -36,7 +38,7 @@ interface LineQuery {
 
 export class Search {
   readonly #cache: StationCache;
-  readonly #gate: SearchGate;
+  readonly #queue: CallQueue;
 
   constructor(
     private readonly context: ClientContext,
@@ -44,12 +46,12 @@ export class Search {
     private readonly reads: Reads,
   ) {
     this.#cache = new StationCache(context.env.clock);
-    this.#gate = new SearchGate(context.env.clock, context.directory, context.backlog);
+    this.#queue = searchQueue(context.env.clock, context.directory, context.backlog);
   }
 
   async run(request: SearchRequest): Promise<SearchResult> {
     const deadline = this.context.readDeadline(request);
-    return await this.#gate.run(deadline, () => this.#search(request, deadline));
+    return await this.#queue.run(0, { deadline, begin: () => this.#search(request, deadline) });
   }
 
   /** Only a stale search uses cached stations. If it finds no train, it looks them up after all, because the line may be new. */
@@ -263,7 +265,7 @@ function merge(
       return;
     }
     const reason: unknown = result.reason;
-    if (!(reason instanceof RailkvError)) throw reason instanceof Error ? reason : new Error(String(reason));
+    if (!(reason instanceof RailkvError)) throw Error.isError(reason) ? reason : new Error(String(reason));
     firstError ??= reason;
     unanswered.push({ line: queries[at]?.line ?? '', reason: reason.reason, message: reason.message });
   });

@@ -1,4 +1,5 @@
 /** Lets the leader of a group work towards a state that takes one or more log entries. */
+import { sleep } from '../../env/sleep.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import { type HostedReplica, hasPendingChange } from '../host/replica/hosted-replica.js';
@@ -31,6 +32,6 @@ export async function atLeader(
         `group ${group} has not committed the change in time: check it with railkv group show ${group}, and try again`,
         { retryAfterMs: 500 },
       );
-    await new Promise<void>((resume) => clock.after(POLL_MS, resume));
+    await sleep(clock, POLL_MS);
   }
 }

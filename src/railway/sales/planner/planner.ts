@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache';
 import { invalidArgument } from '../../../client/arguments.js';
 import type { UnansweredLine } from '../../../client/index.js';
 import type { Plan } from '../../../client/itineraries/leg-check.js';
-import { mapPacked } from '../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../env/map-packed.js';
 import type { pb } from '../../../proto/index.js';
 import {
   CHANGES_MAX,

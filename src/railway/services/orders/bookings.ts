@@ -29,7 +29,9 @@ import {
 import type { Page } from './buyer-orders.js';
 import { TURN_MS_MAX } from './buyer-turns.js';
 import { Connections, rideOf } from './connections.js';
-import { finishStep, isRefusal, type OperationCall } from './operation-call.js';
+import { finishStep } from './finish-step.js';
+import { isRefusal } from './is-refusal.js';
+import type { OperationCall } from './operation-call.js';
 import { checkPrice, holdMs, type OrderIntent } from './order-intent.js';
 import { isListed, isOf, type PlacingSteps, reused, unknown } from './placing-steps.js';
 import { release } from './replacement.js';

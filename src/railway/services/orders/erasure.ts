@@ -22,8 +22,9 @@ import { plural } from '../../../text/format.js';
 import { contactKey } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';
 import { DifferenceBook } from '../payments/difference-book.js';
+import { finishStep } from './finish-step.js';
 import { decodePage, encodeErasedPage, pageKey, pagesAround, parsePageKey } from './list-page.js';
-import { finishStep, operationCall } from './operation-call.js';
+import { operationCall } from './operation-call.js';
 import { decodeSavedPassengers, savedPassengersKey } from './saved-passengers.js';
 
 /** The highest limit of `ledger.listOutbox`. */

@@ -2,9 +2,11 @@
  * Decides when a new order may begin, before anything is read or held for it. Nothing that calls the payment provider runs inside,
  * except the settling of linked orders, so a slow provider does not lower the limit.
  */
+
 import type { CallOptions } from '../../../client/index.js';
 import { OrderGates } from '../../../edge/admission/order-gates.js';
 import type { Clock } from '../../../env/env.js';
+import { sleep } from '../../../env/sleep.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { BuyerTurns } from './buyer-turns.js';
@@ -65,7 +67,7 @@ export class OrderAdmission {
   /** Waits briefly for the orders in progress. The listener waits only for those whose callers are still connected. */
   async drain(): Promise<void> {
     for (let waitedMs = 0; this.#running > 0 && waitedMs < DRAIN_MS; waitedMs += DRAIN_POLL_MS)
-      await new Promise<void>((resume) => this.clock.after(DRAIN_POLL_MS, resume));
+      await sleep(this.clock, DRAIN_POLL_MS);
   }
 
   #afterWait(call: CallOptions, queuedMs: number): CallOptions {

@@ -1,4 +1,5 @@
 /** Refunds tickets at the quoted amount. The store refunds each ticket only once, so one of two concurrent refunds is rejected. */
+
 import { formatAmount } from '../../../client/currency.js';
 import type { Order, RailkvClient, RefundTerms } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
@@ -19,7 +20,8 @@ import {
 import { type Rules, refundTermsOf } from '../../sales/rules/rules.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
 import { cancelOpenChanges } from './change-claims.js';
-import { finishStep, type OperationCall } from './operation-call.js';
+import { finishStep } from './finish-step.js';
+import type { OperationCall } from './operation-call.js';
 
 /** A request to refund tickets of an order. */
 export interface TicketReturn {

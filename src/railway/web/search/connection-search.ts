@@ -8,8 +8,8 @@ import {
   planEnds,
   priceOf,
 } from '../../../client/itineraries/leg-check.js';
-import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { fail } from '../../../env/invariant.js';
+import { mapPacked } from '../../../env/map-packed.js';
 import { CHANGES_MAX } from '../../../rules/orders/itinerary-limits.js';
 import type { DayIndex } from '../../sales/planner/day-index.js';
 import type { DaySeats } from '../../sales/planner/open-rides.js';

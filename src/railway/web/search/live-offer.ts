@@ -1,7 +1,7 @@
 /** Builds from the view the offer that a node's QueryLine and `pricedOffer` would give. */
 
 import { type Room, roomOfRun } from '../../../client/index.js';
-import { mapPacked } from '../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../env/map-packed.js';
 import { departureDayOf } from '../../../rules/orders/rooms.js';
 import { isInSaleWindow, saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
 import { pairAt } from '../../../rules/trains/stop-pairs.js';

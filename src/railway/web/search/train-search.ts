@@ -1,8 +1,8 @@
 /** Finds direct trains in the view: the list of a day with the reason for an empty one, and a single offer. */
 
 import { RailkvError, type StopTime, type TrainSchedule, type Trip } from '../../../client/index.js';
-import { mapPacked } from '../../../client/itineraries/map-packed.js';
 import { byDeparture, closestMatches } from '../../../client/tickets/search.js';
+import { mapPacked } from '../../../env/map-packed.js';
 import { daysAround } from '../../../rules/dates.js';
 import { pairAt } from '../../../rules/trains/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';

@@ -5,7 +5,7 @@
 
 import { LRUCache } from 'lru-cache';
 import type { RunKey } from '../../../client/index.js';
-import { mapPacked } from '../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../env/map-packed.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import { AVAILABILITY_MAX } from '../../../rules/trains/stop-pairs.js';
 import { isCalendarDate } from '../../../text/dates.js';

@@ -1,5 +1,5 @@
 /** The address of a checkout form, which names the trains and the kind of booking. Each form has its own draft. */
-import { mapPacked } from '../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../env/map-packed.js';
 import { LEGS_EACH_WAY_MAX } from '../../sales/rules/booking-limits.js';
 import type { Ride } from '../sales/sales.js';
 

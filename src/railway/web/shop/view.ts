@@ -2,7 +2,7 @@
 
 import type { Context } from 'hono';
 import type { SavedPassenger, Station } from '../../../client/index.js';
-import { mapPacked } from '../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../env/map-packed.js';
 import { ignoreRefusal, RailkvError } from '../../../proto/errors.js';
 import { isolate } from '../../../text/isolate.js';
 import { FORMAT_IN, type Format } from '../../sales/texts/format.js';

@@ -2,7 +2,7 @@
 
 import { LRUCache } from 'lru-cache';
 import { type OfferStop, stationName } from '../../../../client/index.js';
-import { mapPacked } from '../../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../../env/map-packed.js';
 import { addDays } from '../../../../rules/dates.js';
 import { foldName } from '../../../../rules/stations/station-names.js';
 import { nameIn } from '../../../../rules/stations/translations.js';

@@ -1,6 +1,6 @@
 /** The row of a journey with changes in the list of journeys. */
 
-import { mapPacked } from '../../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../../env/map-packed.js';
 import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import { html } from '../../http/html.js';

@@ -1,6 +1,6 @@
 /** Says why the list of trains is empty, and links to searches that have trains. */
 
-import { mapPacked } from '../../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../../env/map-packed.js';
 import type { NoTrains } from '../../../sales/search/no-trains.js';
 import { cityName, cityQuery } from '../../../sales/search/places.js';
 import type { OfferedJourney } from '../../../sales/search/selection.js';

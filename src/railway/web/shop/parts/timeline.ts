@@ -1,7 +1,7 @@
 /** Draws the legs of an itinerary from top to bottom, with the time for each change. The legs can be offers or orders. */
 
 import type { OfferStop } from '../../../../client/index.js';
-import { mapPacked } from '../../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../../env/map-packed.js';
 import { daysBetween } from '../../../../rules/dates.js';
 import { LONG_WAIT_MS } from '../../../../rules/orders/itinerary-limits.js';
 import {

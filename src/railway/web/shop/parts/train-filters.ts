@@ -1,6 +1,6 @@
 /** The filters of the list of trains: their query parameters and their form. */
 
-import { mapPacked } from '../../../../client/itineraries/map-packed.js';
+import { mapPacked } from '../../../../env/map-packed.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { type Selection, SORT_ORDERS, TIME_OF_DAY } from '../../../sales/search/selection.js';
 import { html } from '../../http/html.js';

@@ -5,20 +5,15 @@
  * A search may wait for most of its timeout, because a program may start thousands together. The queue is first in, first out until a
  * search has been refused, because serving the newest first would starve some workers of a pool that the cluster can serve.
  */
-import { DelayLimit } from '../../edge/admission/delay-limit.js';
 import type { Clock, Timer } from '../../env/env.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { BACKOFF_CAP_MS } from '../retry/backoff.js';
-import type { Deadline, Pacing, SearchPermit } from '../retry/deadline.js';
+import type { SearchPermit } from '../retry/deadline.js';
 import type { NodeDirectory } from '../routing/node-directory.js';
 import type { Backlog } from './backlog.js';
-import { WaitingCalls } from './waiting-calls.js';
+import { CallQueue, type Place } from './call-queue.js';
 
 export const SEARCHES_FLOOR = 16;
-const TARGET_MS = 200;
-/** A search is refused once only this share of its timeout is left, or RESERVE_MS_MAX if that is less. */
-const RESERVE_SHARE = 0.25;
-const RESERVE_MS_MAX = 400;
 /** The newest search is served first for this long after a refusal. A refused caller is asked to wait equally long. */
 const FLOODED_MS = 1_000;
 /** A search that has waited this long goes first even in a flood, so that a long timeout leads to success. */
@@ -26,87 +21,45 @@ const STARVED_MS = 5_000;
 /** The errors that show a stalled line to a search whose timeout ends before it can become overdue. */
 const OUTAGES: ReadonlySet<Reason> = new Set(['UNREACHABLE', 'NO_LEADER', 'DEADLINE_EXCEEDED']);
 
-/** The searches of a burst slow down to the caller's rate limit. Each keeps its place while it waits, so its retry adds no load. */
-const WAITED: Pacing = { coversRetry: ({ reason }) => reason === 'RATE_LIMITED' };
-
-export class SearchGate {
-  readonly #limit = new DelayLimit({ floor: SEARCHES_FLOOR, targetMs: TARGET_MS });
-  readonly #waiting: WaitingCalls;
+/** Returns a queue that sets `deadline.permit` for the reads of each search. All searches use one lane. */
+export function searchQueue(
+  clock: Clock,
+  directory: Pick<NodeDirectory, 'areAllUnavailable'>,
+  backlog: Backlog,
+): CallQueue {
   /** The lines that made a search overdue or were unreachable, and have not responded since. */
-  readonly #stalled = new Set<string>();
-  #running = 0;
-  #floodedUntilMs = Number.NEGATIVE_INFINITY;
-
-  constructor(
-    private readonly clock: Clock,
-    private readonly directory: Pick<NodeDirectory, 'areAllUnavailable'>,
-    backlog: Backlog,
-  ) {
-    this.#waiting = new WaitingCalls(clock, backlog, () => this.#refusal());
-  }
-
-  /**
-   * Runs `search` once it is admitted, and sets `deadline.permit` for its reads.
-   * @throws RailkvError SERVER_BUSY or UNREACHABLE without having called `search`, or the error of `search`.
-   */
-  async run<T>(deadline: Deadline, search: () => Promise<T>): Promise<T> {
-    if (this.#waiting.oldest === undefined && this.#hasCapacity()) this.#running += 1;
-    else await this.#wait(deadline);
-    const beganMs = this.clock.monotonicMs();
-    const wasLight = this.#running <= SEARCHES_FLOOR;
-    const permit = new Permit(this.clock, this.#stalled, this.#limit.overdueMs, () => this.#leave());
-    deadline.permit = permit;
-    try {
-      const result = await search();
-      const nowMs = this.clock.monotonicMs();
-      if (permit.isMeasured) this.#limit.completed(beganMs, nowMs, wasLight, nowMs < this.#floodedUntilMs);
-      return result;
-    } finally {
-      permit.release();
-    }
-  }
-
-  /** Resolves once the search counts as running. */
-  #wait(deadline: Deadline): Promise<void> {
-    const reserveMs = Math.min(RESERVE_MS_MAX, RESERVE_SHARE * deadline.timeoutMs);
-    const admitted = this.#waiting.add(deadline, deadline.atMs - reserveMs);
-    deadline.pacing = WAITED;
-    this.#dispatch();
-    return admitted;
-  }
-
-  #refusal(): RailkvError {
-    if (this.directory.areAllUnavailable())
-      return new RailkvError('UNREACHABLE', 'no node responds: check the nodes and the network');
-    this.#floodedUntilMs = this.clock.monotonicMs() + FLOODED_MS;
-    return new RailkvError(
-      'SERVER_BUSY',
-      'this client starts more searches than the cluster answers in time: search less often, or pass a longer timeoutMs',
-      { retryAfterMs: FLOODED_MS, metadata: { sent: 'false' } },
-    );
-  }
-
-  #hasCapacity(): boolean {
-    return this.#running < this.#limit.current(this.clock.monotonicMs());
-  }
-
-  #leave(): void {
-    this.#running -= 1;
-    this.#dispatch();
-  }
-
-  #dispatch(): void {
-    const nowMs = this.clock.monotonicMs();
-    while (this.#waiting.oldest !== undefined && this.#hasCapacity()) {
-      const { atMs, timeoutMs } = this.#waiting.oldest;
-      const isOldestNext = nowMs >= this.#floodedUntilMs || nowMs - (atMs - timeoutMs) >= STARVED_MS;
-      if (this.#waiting.admitNext(isOldestNext ? 'oldest' : 'newest')) this.#running += 1;
-    }
-  }
+  const stalled = new Set<string>();
+  let floodedUntilMs = Number.NEGATIVE_INFINITY;
+  const isFlooded = (): boolean => clock.monotonicMs() < floodedUntilMs;
+  return new CallQueue(clock, backlog, {
+    floor: SEARCHES_FLOOR,
+    targetMs: 200,
+    reserveShare: 0.25,
+    reserveMsMax: 400,
+    slowsFor: ['RATE_LIMITED'],
+    isFlooded,
+    next: ({ atMs, timeoutMs }) =>
+      isFlooded() && clock.monotonicMs() - (atMs - timeoutMs) < STARVED_MS ? 'newest' : 'oldest',
+    placeOf(deadline, overdueMs, leave) {
+      const permit = new Permit(clock, stalled, overdueMs, leave);
+      deadline.permit = permit;
+      return permit;
+    },
+    lateError() {
+      if (directory.areAllUnavailable())
+        return new RailkvError('UNREACHABLE', 'no node responds: check the nodes and the network');
+      floodedUntilMs = clock.monotonicMs() + FLOODED_MS;
+      return new RailkvError(
+        'SERVER_BUSY',
+        'this client starts more searches than the cluster answers in time: search less often, or pass a longer timeoutMs',
+        { retryAfterMs: FLOODED_MS, metadata: { sent: 'false' } },
+      );
+    },
+  });
 }
 
 /** A search's place within the limit. The search gives it up early if it is overdue, or waits only for lines that have stalled. */
-class Permit implements SearchPermit {
+class Permit implements SearchPermit, Place {
   /** False if a read has failed, because the search's duration may then be that of its timeout. */
   isMeasured = true;
   /** The line of each read in progress. */

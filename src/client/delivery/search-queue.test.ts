@@ -6,13 +6,13 @@ import { Deadline } from '../retry/deadline.js';
 import { testClient } from '../testing/test-client.js';
 import { VirtualClock } from '../testing/virtual-clock.js';
 import { Backlog } from './backlog.js';
-import { SEARCHES_FLOOR, SearchGate } from './search-gate.js';
+import { SEARCHES_FLOOR, searchQueue } from './search-queue.js';
 
-/** A gate in front of a cluster that serves one search after another, each in `costMs`. */
-function gated(costMs: number) {
+/** A queue in front of a cluster that serves one search after another, each in `costMs`. */
+function queued(costMs: number) {
   const clock = new VirtualClock();
   const lifetime = new Lifetime();
-  const gate = new SearchGate(clock, { areAllUnavailable: () => false }, new Backlog());
+  const queue = searchQueue(clock, { areAllUnavailable: () => false }, new Backlog());
   const served = { count: 0, untilMs: 0 };
   const search = (timeoutMs: number, signal?: AbortSignal): Promise<number | RailkvError> => {
     const deadline = new Deadline(clock, lifetime, timeoutMs, signal);
@@ -22,7 +22,7 @@ function gated(costMs: number) {
       await deadline.sleep(served.untilMs - clock.monotonicMs());
       return timeoutMs - deadline.remainingMs;
     };
-    return gate.run(deadline, serve).catch((error: RailkvError) => error);
+    return queue.run(0, { deadline, begin: serve }).catch((error: RailkvError) => error);
   };
   return { clock, lifetime, served, search };
 }
@@ -32,7 +32,7 @@ const times = <T>(length: number, make: () => Promise<T>): Promise<T[]> =>
 const errors = (results: readonly unknown[]): unknown[] => results.filter((each) => each instanceof Error);
 
 test('a flood is refused before it begins, the rest is fast, and a long timeout succeeds', async () => {
-  const { clock, served, search } = gated(20);
+  const { clock, served, search } = queued(20);
   const searches: Promise<number | RailkvError>[] = [];
   for (let at = 0; at < 2_000; at += 1) {
     searches.push(search(at === 600 ? 6_000 : 2_000));
@@ -46,13 +46,13 @@ test('a flood is refused before it begins, the rest is fast, and a long timeout 
 });
 
 test('a large batch keeps the cluster busy, and none of it is refused', async () => {
-  const { clock, search } = gated(4);
+  const { clock, search } = queued(4);
   expect(errors(await clock.run(times(1_000, () => search(5_000))))).toEqual([]);
   expect([clock.monotonicMs(), clock.timers]).toEqual([4_000, 0]);
 });
 
 test('no worker of a pool starves', async () => {
-  const { clock, search } = gated(10);
+  const { clock, search } = queued(10);
   const worker = async (): Promise<void> => {
     for (let turn = 0; turn < 6; turn += 1) expect(await search(2_000)).toBeLessThanOrEqual(1_000);
   };
@@ -60,7 +60,7 @@ test('no worker of a pool starves', async () => {
 });
 
 test('a waiting search ends when it is aborted or the client closes', async () => {
-  const { clock, lifetime, search } = gated(10);
+  const { clock, lifetime, search } = queued(10);
   const running = times(SEARCHES_FLOOR, () => search(2_000));
   const abort = new AbortController();
   const [aborted, closed] = [search(2_000, abort.signal), search(2_000)];
