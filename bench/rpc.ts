@@ -74,7 +74,7 @@ function sold(n: number, from: number): pb.Answer.$Properties {
   };
 }
 
-const asOf = { position: { group: 2, index: 1_000 }, ageMs: 40, nodeId: 'n1', queryStream: true };
+const asOf = { position: { group: 2, index: 1_000 }, ageMs: 40, nodeId: 'n1' };
 
 const plan: pb.GetRunResponse.$Properties = {
   run: RUN,

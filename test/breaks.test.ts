@@ -13,3 +13,9 @@ it('the changelog has exactly the listed breaks, each with its gain and its step
       .sort(),
   );
 });
+
+it('keeps the steps of 0.10, because a cluster below the floor rises to their level without their checks', () => {
+  const [current = '', previous = ''] = readPage('CHANGELOG.md').split(/^## 0\.10\.0$/m);
+  expect(current).toContain('[steps of 0.10](#0100)');
+  expect(previous.match(/\*\*Step:\*\*/g)).toHaveLength(51);
+});

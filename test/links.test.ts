@@ -49,59 +49,6 @@ it('finds the target of every relative link in the Markdown pages', () => {
   expect(broken.map(({ path, link }) => `${path}: ${link}`)).toEqual([]);
 });
 
-/** The links that releases 0.8 and 0.9 print. Their messages, alerts and unit files stay in use after an upgrade, so the list never shrinks. */
-const PRINTED_BY_RELEASES = [
-  'archive.md',
-  'backup.md',
-  'backup.md#restoring',
-  'cli.md',
-  'configuration.md',
-  'configuration.md#file-descriptors',
-  'containers.md',
-  'deploy.md',
-  'errors.md',
-  'fares.md',
-  'fares.md#reduced-fares',
-  'grpc.md',
-  'http.md',
-  'journeys.md',
-  'kubernetes.md',
-  'kubernetes.md#after-the-loss-of-a-volume',
-  'kubernetes.md#backing-up-the-secrets',
-  'kubernetes.md#uninstalling',
-  'metrics.md',
-  'notifications.md',
-  'operations.md',
-  'operations.md#a-full-cluster',
-  'operations.md#a-node-that-half-works',
-  'operations.md#a-reverted-disk',
-  'operations.md#after-a-recovery-with-an-older-release',
-  'operations.md#diverged-replicas',
-  'operations.md#lost-quorum',
-  'operations.md#recovering-from-disk-images',
-  'operations.md#services',
-  'order-rules.md',
-  'orders.md',
-  'overload.md',
-  'payment-providers.md',
-  'payments.md',
-  'reference/cli-json.md',
-  'reference/orders.md',
-  'reference/payments.md#the-sandbox-bank',
-  'reference/security.md',
-  'running.md',
-  'security.md',
-  'security.md#rotating-certificates-and-cas',
-  'security.md#using-your-own-ca',
-  'security.md#withdrawing-access',
-  'sizing.md',
-  'sizing.md#memory',
-  'staff.md',
-  'timetables.md',
-  'waiting-room.md',
-  'web.md',
-];
-
 const PRINTING =
   /^(cluster|compose)\.yaml$|^(deploy|proto|examples)\/|^src\/(?!.*(\.test\.|\/testing\/)).*\.ts$/;
 
@@ -118,21 +65,12 @@ function textAt(link: string): string {
   return page.split(/^(?=#{2,} )/m).find(isTarget) ?? '';
 }
 
-/** Returns the link that a section passes on to, if that is its only link and names the same heading on another page. */
-function forwardedLink(link: string): string | undefined {
-  const [path = '', anchor] = link.split('#');
-  const [only, ...others] = relativeLinks(textAt(link));
-  return others.length === 0 && only?.endsWith(`.md#${anchor}`) ? join(dirname(path), only) : undefined;
-}
-
 /** A section that only forwards its reader to another one does not count, so the target must have text of its own. */
-const leadsToSubject = (link: string): boolean =>
-  forwardedLink(link) === undefined && textAt(link).split(/\s+/).length >= 30;
+const leadsToSubject = (link: string): boolean => textAt(link).split(/\s+/).length >= 30;
 
-it('notices a printed link whose page or heading is missing, or only forwards its reader', () => {
-  const message =
-    'see docs/gone.md, docs/operations.md#gone, docs/operations.md#lost-quorum or docs/disasters.md#lost-quorum.';
-  expect(printedLinksIn(message).map(leadsToSubject)).toEqual([false, false, false, true]);
+it('notices a printed link whose page or heading is missing', () => {
+  const message = 'see docs/gone.md, docs/operations.md#gone or docs/disasters.md#lost-quorum.';
+  expect(printedLinksIn(message).map(leadsToSubject)).toEqual([false, false, true]);
 });
 
 it('finds the subject of every link in the messages, help, alerts and files of this release', () => {
@@ -140,11 +78,6 @@ it('finds the subject of every link in the messages, help, alerts and files of t
   const printed = new Set(files.flatMap((path) => printedLinksIn(readPage(path))));
   expect(printed.size).toBeGreaterThan(30);
   expect([...printed].filter((link) => !leadsToSubject(link))).toEqual([]);
-});
-
-it('finds the subject of every link that an earlier release prints, directly or through one pointer', () => {
-  const links = PRINTED_BY_RELEASES.map((link) => `docs/${link}`);
-  expect(links.filter((link) => !leadsToSubject(forwardedLink(link) ?? link))).toEqual([]);
 });
 
 it('lists every page of the manual in its index', () => {

@@ -27,7 +27,10 @@ export function levelHoldNotes(view: {
   if (view.levelHeld !== true) return [];
   const pending = pendingLevel(view.nodes);
   const although = pending === undefined ? '' : `, although every node supports level ${pending}`;
-  const older = view.services.flatMap(({ address, status }) => (status && !status.version ? address : []));
+  const versions = new Set(view.nodes.map(({ status }) => status?.version));
+  const older = view.services.flatMap(({ address, status }) =>
+    status && !versions.has(status.version ?? '') ? address : [],
+  );
   const first =
     pending === undefined || older.length === 0
       ? ''

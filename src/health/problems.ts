@@ -56,7 +56,6 @@ const NOTES: readonly string[] = [
   'run-suspended',
   'fares-missing',
   'fares-differ',
-  'passenger-secret-pending',
   'credential-note',
 ];
 

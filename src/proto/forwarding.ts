@@ -16,23 +16,13 @@ const READS = [
   CHANGES.keys,
   TICKETS.queryLine,
   TICKETS.getOrder,
+  TICKETS.listRuns,
+  TICKETS.getRun,
 ];
 
-/** The reads that a node of the previous release does not accept. */
-const NEW_READS = [TICKETS.listRuns, TICKETS.getRun];
-
-const METHODS: readonly Rpc[] = [
-  TICKETS.execute,
-  ADMIN.changeGroup,
-  ...Object.values(OF_LEADER),
-  ...READS,
-  ...NEW_READS,
-];
+const METHODS: readonly Rpc[] = [TICKETS.execute, ADMIN.changeGroup, ...Object.values(OF_LEADER), ...READS];
 
 /** The methods that can be forwarded, by their names in a ForwardRequest. Forward and the typed calls are not, so a call takes one hop. */
 export const FORWARDABLE: ReadonlyMap<string, Rpc> = new Map(
   METHODS.map((method) => [queryName(method), method]),
 );
-
-export const isNewlyForwardable = (name: string): boolean =>
-  NEW_READS.some((method) => queryName(method) === name);

@@ -6,12 +6,12 @@
 // --- peer protocol ---
 
 /**
- * The range of peer protocol versions that this program supports. Versions 1 to 4 belonged to the releases before 0.9.
- * - 5: Raft messages, heartbeats, digests, reports, placement steps, and forwarded calls with their cancellation.
- * - 6: forwarded reads of runs, with which a typed purchase finds a train that no search offers.
+ * The range of peer protocol versions that this program supports. Versions 1 to 5 belonged to the releases before 0.10.
+ * - 6: Raft messages, heartbeats, digests, reports, placement steps, and forwarded calls with their cancellation.
+ * - 7: the same messages. Every release has its own number, because a node recognises the previous release by it.
  */
-export const PREVIOUS_PROTOCOL = 5;
-const PROTOCOL = 6;
+export const PREVIOUS_PROTOCOL = 6;
+const PROTOCOL = 7;
 
 // --- log entries ---
 
@@ -54,6 +54,7 @@ const PROTOCOL = 6;
  *   A hold can be extended, and an order stores its seller's own reference and amount. Replays and refusals show the order as it is now.
  *   A request id that the caller chose is recorded for a day, and a generated one expires at the time that it contains.
  *   The entries that expire holds write no event rows any more. One command can delete a page of plain keys.
+ * - 24: the format of level 33. The group writes its marker row.
  *
  * Every release writes format 1 for timers and digest points, and 2 or 10 for splits, so these numbers also name a kind of entry.
  */
@@ -82,8 +83,9 @@ export const AISLES_ENTRY_FORMAT = 22;
 export const SWEEPS_ENTRY_FORMAT = 22;
 export const LIST_SWAPS_ENTRY_FORMAT = 22;
 export const BOOKS_ENTRY_FORMAT = 23;
+export const LEVEL_33_ENTRY_FORMAT = 24;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 23;
+export const ENTRY_FORMAT_MAX = 24;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -107,10 +109,11 @@ export const ENTRY_FORMAT_MAX = 23;
  *   Stations store their language, and the translations of their name, their city and the signs of their trains.
  * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
  *   The settings can list the trusted agencies. A line stores the date until which it serves each station.
- * - 17: the commands of level 32.
+ * - 17: a waiting room can replace another that has the same id.
+ * - 18: the format of level 33. It applies every command as 17 does.
  */
 export const LOWERING_PLACEMENT_FORMAT = 15;
-export const PLACEMENT_FORMAT = 17;
+export const PLACEMENT_FORMAT = 18;
 
 /** Returns which rules hold in a format, given the first format of each rule. */
 export function rulesAt<Rule extends string>(format: number, firstFormatOf: Record<Rule, number>) {
@@ -131,7 +134,7 @@ export const ROWS_FORMAT = 1;
 /** The format of a replica's state when it is sent to another node or written to a file. There has been only one. */
 export const STATE_FORMAT = 1;
 /**
- * The formats of a node's data directory: its files, tables and records. A node raises an older directory to 16 when it
+ * The formats of a node's data directory: its files, tables and records. A node raises an older directory to 17 when it
  * opens it.
  * - 1: the initial format.
  * - 2: records of a recovery from lost quorum.
@@ -149,13 +152,12 @@ export const STATE_FORMAT = 1;
  * - 14: orders with the fields of entry format 19.
  * - 15: the cluster level is at least 30. An older version checks the level only after it has written to the directory.
  * - 16: the cluster level is at least 31, or the node has taken part in a recovery that changes key ranges.
- * - 17: the cluster level is at least 32.
+ * - 17: the cluster level is at least 32, or a release whose floor is 32 has opened the directory.
+ * - 18: the cluster level is at least 33.
  */
-export const FLOOR_DIRECTORY_FORMAT = 16;
-export const DIRECTORY_FORMAT = 17;
+export const DIRECTORY_FORMAT = 18;
 /** The lowest format of a directory whose node knows of this cluster level. Every new level needs a new directory format. */
-export const directoryFormatOf = (level: number): number =>
-  level > FLOOR_LEVEL ? DIRECTORY_FORMAT : FLOOR_DIRECTORY_FORMAT;
+export const directoryFormatOf = (level: number): number => formatsOf(Math.max(FLOOR_LEVEL, level)).directory;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -180,10 +182,11 @@ export const RUN_INDEX_FORMAT = 1;
  * - 15: a waiting order may have left its run's waitlist, which older versions would take for damage.
  * - 16: the cluster level is at least 29. Older versions do not check the level, and would restore a cluster that they cannot run.
  * - 17: the cluster level is at least 32.
+ * - 18: the cluster level is at least 33.
  */
-export const MANIFEST_FORMAT = 17;
+export const MANIFEST_FORMAT = 18;
 /** A cluster whose level is held can return to the older release, which must then be able to restore its snapshots. */
-export const manifestFormatOf = (level: number): number => (level > FLOOR_LEVEL ? MANIFEST_FORMAT : 16);
+export const manifestFormatOf = (level: number): number => formatsOf(Math.max(FLOOR_LEVEL, level)).manifest;
 /**
  * The formats of a recovery plan. A plan has the lowest format that covers its contents.
  * - 1: each group continues from one replica.
@@ -216,12 +219,12 @@ export const NODE_RECORD_FORMAT = 2;
  */
 export const FIRST_LEVEL = 1;
 /** The level of the previous release. This program reads what every level stored, but writes only from this one on. */
-export const FLOOR_LEVEL = 31;
+export const FLOOR_LEVEL = 32;
 
-/** The newest entry formats that each level allows, starting with the floor. */
-const LEVELS: readonly EntryFormats[] = [
-  { entry: 22, placement: 16 },
-  { entry: 23, placement: 17 },
+/** The formats that each level writes, starting with the floor. */
+const LEVELS: readonly LevelFormats[] = [
+  { entry: 23, placement: 17, directory: 17, manifest: 17 },
+  { entry: 24, placement: 18, directory: 18, manifest: 18 },
 ];
 
 /** The cluster level that introduced a feature. Those below the floor only decide how the stored entries of group 0 are applied. */
@@ -231,11 +234,6 @@ export const LEVEL_OF = {
   orderedRequests: 27,
   lastAckQuorumWins: 30,
   undoneRequestsStay: 30,
-  safeDefaults: 32,
-  ownPayments: 32,
-  passengerSecret: 32,
-  replacedRooms: 32,
-  runSources: 32,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */
@@ -252,16 +250,17 @@ export const VERSIONS: Versions = {
   level: FLOOR_LEVEL + LEVELS.length - 1,
 };
 
-export interface EntryFormats {
+export interface LevelFormats {
   readonly entry: number;
   readonly placement: number;
+  readonly directory: number;
+  readonly manifest: number;
 }
 
 /**
- * Returns the newest entry formats that a level allows. For a level above this program's, it returns the newest formats that it
- * knows.
+ * Returns the formats that a level writes. For a level above this program's, it returns the newest formats that it knows.
  */
-export function formatsOf(level: number): EntryFormats {
+export function formatsOf(level: number): LevelFormats {
   const formats = LEVELS[Math.min(level, VERSIONS.level) - FLOOR_LEVEL];
   if (formats === undefined) throw new RangeError(`level ${level} is below the floor`);
   return formats;

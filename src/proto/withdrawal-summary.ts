@@ -9,7 +9,7 @@ export interface WithdrawalSummary {
   readonly latestMs: number;
   /** Equal for processes that have the same list. */
   readonly checksum: number;
-  /** When the file was written, in milliseconds since the epoch. Absent without a file, and before release 0.9. */
+  /** When the file was written, in milliseconds since the epoch. Absent without a file. */
   readonly modifiedMs?: number;
 }
 

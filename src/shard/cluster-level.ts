@@ -5,7 +5,7 @@
 
 import type { pb } from '../proto/index.js';
 import { levelFromWire, VERSIONS } from '../proto/versions.js';
-import { needsNewLevel } from '../rules/cluster/level-hold.js';
+import { type NewFeature, needsNewLevel } from '../rules/cluster/level-hold.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
@@ -64,11 +64,16 @@ export function checkJoinLevel(
   );
 }
 
+/** The commands and fields of group 0 that need the newest level. */
+const NEW_FEATURES: readonly NewFeature<pb.PlacementCommand.$Properties>[] = [];
+
 /** Returns a refusal if a node of the previous release, which the level still admits, could not apply the command. */
 export function refusedAt(
   level: number,
-  { changeRoom }: pb.PlacementCommand.$Properties,
+  command: pb.PlacementCommand.$Properties,
+  features = NEW_FEATURES,
 ): PlacementRefusal | undefined {
-  if (level >= VERSIONS.level || !changeRoom?.replace) return undefined;
-  return refuse('VERSION_TOO_OLD', needsNewLevel('replacing a waiting room'));
+  const feature = features.find(([, isUsedBy]) => isUsedBy(command))?.[0];
+  if (level >= VERSIONS.level || feature === undefined) return undefined;
+  return refuse('VERSION_TOO_OLD', needsNewLevel(feature));
 }

@@ -47,14 +47,14 @@ export class PlacementView {
   #recoveries: readonly Recovery[] = [];
   /** Whether a restore has stopped all sales. */
   salesStopped = false;
-  /** The numbers of a new group. They are 0 in a view that came from a release before 0.9. */
+  /** The numbers of a new group. */
   defaults = { defaultReplicas: 0, defaultAckQuorum: 0 };
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
   /** The agencies that may sell without a payment, or undefined if no list was ever set. */
   trustedAgencies: readonly string[] | undefined;
-  /** The lines that have fares. Undefined in a view that came from a node of release 0.9. */
-  fares: FareRecord | undefined = NO_FARES;
+  /** The lines that have fares. */
+  fares: FareRecord = NO_FARES;
   /** Whether nodes keep their logs for a continuous backup. */
   backupExpected = false;
   /**
@@ -171,7 +171,7 @@ export class PlacementView {
       recoveries: recoveriesToWire(this.#recoveries),
       sales: salesToWire(this.sales),
       ...trustedAgenciesToWire(this.trustedAgencies),
-      ...(this.fares && { fares: fareRecordToWire(this.fares) }),
+      fares: fareRecordToWire(this.fares),
       ...this.defaults,
       ...(this.backupExpected && { backupExpected: true }),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
@@ -189,7 +189,7 @@ export class PlacementView {
 
   /** Whether buyers pay for some tickets, because the sales mode is `paid` or a line has fares. */
   get takesPayments(): boolean {
-    const { withFares, othersAssumed } = this.fares ?? NO_FARES;
+    const { withFares, othersAssumed } = this.fares;
     return this.sales === 'paid' || withFares.size > 0 || othersAssumed;
   }
 
@@ -203,10 +203,8 @@ export class PlacementView {
    * @returns the groups that were added or changed
    */
   applyDelta(delta: pb.PlacementDelta.$Properties): readonly PlacedGroup[] {
-    const fares = delta.fares ? fareRecordFromWire(delta.fares) : undefined;
-    if (delta.revision === this.#revision) this.fares ??= fares;
     if ((delta.revision ?? 0) <= this.#revision) return [];
-    this.fares = fares;
+    this.fares = delta.fares ? fareRecordFromWire(delta.fares) : NO_FARES;
     if (delta.whole === true) this.#forget();
     for (const wire of delta.nodes ?? []) this.putNode(nodeFromWire(wire));
     const changed = (delta.groups ?? [])

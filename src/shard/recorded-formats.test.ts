@@ -13,7 +13,7 @@ import { anyCommand } from './testing/commands.js';
 import { applyBytes, BOOTSTRAP, ENVELOPE, line, MemoryBucket, machineOn, NODES } from './testing/machine.js';
 import { firstLevelOf, releasedEntry } from './testing/released-entries.js';
 
-/** The hashes from format 1 on. Never edit one to make the test pass. */
+/** The hashes from format 1 on. Never edit that of a released format to make the test pass. */
 const RECORDED = [
   '077ffd99d6bd8ea2', // 1
   'f1eb276342d5d574', // 2
@@ -32,6 +32,7 @@ const RECORDED = [
   '3cd742c0ebf398f4', // 15
   '01dc4089b2b9b6d1', // 16
   '3f12aece203fc7a8', // 17
+  'ca3e7681f9a12575', // 18
 ];
 
 const RANDOM = fc.sample(anyCommand, { seed: 1, numRuns: 80, unbiased: true });

@@ -40,7 +40,7 @@ describe('the identity of a directory', () => {
     disk.crash();
     const { payload } = await SlotFile.open(disk, 'identity');
     expect(Buffer.from(payload).toString()).toBe(
-      `{"cluster":"c1","node":"n1","format":16,"incarnation":1,"lives":[${identity.bootIds[0]}],"starts":[${identity.starts[0]}]}`,
+      `{"cluster":"c1","node":"n1","format":17,"incarnation":1,"lives":[${identity.bootIds[0]}],"starts":[${identity.starts[0]}]}`,
     );
     expect(await NodeStore.identityOf(disk)).toStrictEqual(identity);
   });
@@ -78,7 +78,7 @@ describe('the identity of a directory', () => {
     await file.close();
     await openNode(disk);
     disk.crash();
-    expect(await NodeStore.identityOf(disk)).toMatchObject({ format: 16, incarnation: 5 });
+    expect(await NodeStore.identityOf(disk)).toMatchObject({ format: 17, incarnation: 5 });
   });
 
   test('the directory format is raised before a row of the newest level is written or received', async () => {
@@ -92,7 +92,7 @@ describe('the identity of a directory', () => {
       await state.checkpoint({ index, term: 1 }, {});
       return (await NodeStore.identityOf(disk)).format;
     };
-    expect(await write('a', 5)).toBe(16);
+    expect(await write('b', 5)).toBe(17);
     const order: string[] = [];
     disk.hooks = {
       ...PROMPT_HOOKS,
@@ -101,11 +101,11 @@ describe('the identity of a directory', () => {
         PROMPT_HOOKS.schedule(operation, complete);
       },
     };
-    expect([await write('b', 6), order]).toEqual([17, ['identity', 'state']]);
+    expect([await write('d', 6), order]).toEqual([18, ['identity', 'state']]);
 
     const other = await newDisk();
     await (await openNode(other)).stageSnapshot(2, 1, stream(await collect(state)));
-    expect((await NodeStore.identityOf(other)).format).toBe(17);
+    expect((await NodeStore.identityOf(other)).format).toBe(18);
   });
 
   test('a transient read error ends the process or the start, and marks no replica as damaged', async () => {

@@ -210,7 +210,7 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
     scene('downgrade', `downgrade --from ${olderPath}`, FORMATS, needsOlder),
     scene(
       'held-too-low',
-      `held-too-low --from ${olderPath} ${FILLED}`,
+      `held-stop held-too-low --from ${olderPath} ${FILLED}`,
       src('server/host/floor/', 'server/host/peers/'),
       needsOlder,
     ),

@@ -25,7 +25,7 @@ interface Flags extends JobOptions {
   readonly output: 'human' | 'json';
 }
 
-const PREVIOUS_RELEASE = 'b520e9d8';
+const PREVIOUS_RELEASE = '9b5a25a7';
 /** A timer cannot be longer than 24 days. */
 const MINUTES_MAX = 30_000;
 const EXTRA_JOBS = z.record(z.string().regex(/^\w[\w/-]{0,99}$/), z.string().min(1));
@@ -92,7 +92,7 @@ const program = developmentCommand('npm run campaign --')
     'after',
     `
 Examples:
-  npm run campaign -- --older ../railkv-0.9
+  npm run campaign -- --older ../railkv-0.10
   npm run campaign -- --changed main --status
   npm run campaign -- operations demo/rush
   npm run campaign -- --status HEAD~3

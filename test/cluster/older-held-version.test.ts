@@ -10,8 +10,6 @@ import { START_MS_MAX } from './server-process.js';
 
 interface Script extends Record<'writes' | 'reads', readonly Step[]> {
   readonly endedMs: number;
-  /** The held level, if it is above the floor. */
-  readonly level?: number;
 }
 
 const POLL = { timeout: START_MS_MAX, interval: 250 };
@@ -26,7 +24,7 @@ async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
   await old.serve();
   await expect.poll(status, POLL).toMatchObject({ levelHeld: true, nodes });
   await read();
-  expect(await status()).toMatchObject({ level: script.level ?? FLOOR_LEVEL });
+  expect(await status()).toMatchObject({ level: FLOOR_LEVEL });
   await old.done('level release');
   await expect.poll(status, POLL).toMatchObject({ level: VERSIONS.level, levelHeld: false });
   await read();
@@ -43,7 +41,7 @@ describe.each(['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8', '1f7910f0'])('of 
   const script = scriptOf(commit) as Script;
   beforeEach(() => setClock(script.endedMs));
 
-  it('the directories of killed nodes open with all their data, and keep their level until it is released', async () => {
+  it('the directories of killed nodes open with all their data, and stay at the floor until the level is released', async () => {
     await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script);
   });
 

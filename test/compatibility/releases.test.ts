@@ -1,4 +1,4 @@
-/** Checks this build against the records of the previous release and of this one, as "What stays compatible" in CHANGELOG.md promises. */
+/** Checks this build against the record of the previous release, as "What stays compatible" in CHANGELOG.md promises. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,13 +6,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BREAKS, type Break } from '../../src/health/upgrade/breaks.js';
-import { RENAMES } from '../../src/ops/config/renames.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { readPage } from '../markdown.js';
 import { breaksBetween, type Surface } from './surface.js';
 
 const RELEASES = join(projectRoot, 'test/compatibility/releases');
-const RELEASED = join(RELEASES, '0.9.0');
+const RELEASED = join(RELEASES, '0.10.0');
 const read = (...path: string[]): Surface => JSON.parse(readFileSync(join(...path), 'utf8'));
 
 let current: string;
@@ -27,33 +26,14 @@ afterAll(() => rmSync(current, { recursive: true, force: true }));
 
 const KINDS = ['proto', 'sdk', 'cli', 'output', 'exits', 'http', 'config', 'errors', 'metrics'];
 const LISTED: readonly Break[] = Object.values(BREAKS);
-/** Differences that no program notices. */
-const HARMLESS = [
-  // These names are replaced before the schema sees them.
-  ...RENAMES.map(
-    ({ section, key, value }) =>
-      `cluster.yaml > ${section} > ${key} ${value ? `lost the value ${value}` : 'was removed'}`,
-  ),
-  ...['connect > result > Promise[0] > cluster', 'type ClusterApi'].map(
-    (api) =>
-      `railkv/client ${api} > serviceStatus > result > Promise[0] > faults changed from undefined | ReadonlyArray to ReadonlyArray`,
-  ),
-  // Nodes of 0.9 call PullPlacementParts.
-  'railkv.v1.Peer > PullPlacement was removed',
-];
 const BROKEN = LISTED.flatMap(({ surface = [] }) => surface);
-const ACCEPTED = [...BROKEN, ...HARMLESS];
 
 const differences = (kind: string): string[] =>
   breaksBetween(read(RELEASED, `${kind}.json`), read(current, `${kind}.json`));
 
-it.each(KINDS)('a program for 0.9 finds all that %s.json records, except for the listed breaks', (kind) => {
+it.each(KINDS)('a program for 0.10 finds all that %s.json records, except for the listed breaks', (kind) => {
   expect(read(RELEASED, `${kind}.json`)).not.toEqual({});
-  expect(differences(kind).filter((line) => !ACCEPTED.includes(line))).toEqual([]);
-});
-
-it.each(KINDS)('a program for 0.10 finds all that %s.json records', (kind) => {
-  expect(breaksBetween(read(RELEASES, '0.10.0', `${kind}.json`), read(current, `${kind}.json`))).toEqual([]);
+  expect(differences(kind).filter((line) => !BROKEN.includes(line))).toEqual([]);
 });
 
 it('lists no break of the surface that has not happened', () => {

@@ -74,14 +74,6 @@ it('the id of an order that is about to be deleted gets no free ticket', async (
   expect(await sell(ticket('old'), 'buyer')).toBe('PAYMENT_REQUIRED');
 });
 
-it('a view that came without the fares gets them from the leader of group 0', async () => {
-  await leadWithoutPlacement();
-  await recordFares(WITH_FARES);
-  cluster.node('n3').running.core.view.fares = undefined;
-  await cluster.run(2_000);
-  expect(await sell(ticket('a'), 'buyer')).toBe('PAYMENT_REQUIRED');
-});
-
 it('nodes that restart while group 0 is down remember that the cluster has fares', async () => {
   await leadWithoutPlacement();
   await recordFares(WITH_FARES);

@@ -5,7 +5,6 @@ import { CommandDelivery } from '../../src/client/delivery/command-delivery.js';
 import type { KvApi, KvPair, RailkvClient, ReadCallOptions, TicketsApi } from '../../src/client/index.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { plainKey } from '../../src/proto/keys.js';
-import { FLOOR_LEVEL, VERSIONS } from '../../src/proto/versions.js';
 import type { Cluster } from '../sim/cluster.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { TimeDriver } from '../sim/time-driver.js';
@@ -183,15 +182,6 @@ describe('deleting a prefix', () => {
     await kv.deletePrefix('p/', { onProgress: (n) => progress.push(n) });
     expect(progress).toEqual([100, 340, 500]);
     expect(await scan('p')).toEqual([]);
-  });
-
-  it('deletes each key with its own command while the cluster has the level of the previous release', async () => {
-    const { cluster: held } = await trainOnSale({ versions: { ...VERSIONS, level: FLOOR_LEVEL } });
-    onTestFinished(() => held.shutDown());
-    const { kv } = new TimeDriver(held.time).client(await connect(held, 'app'));
-    for (const key of ['p/a', 'p/b']) await kv.put(key, '1');
-    expect(await kv.deletePrefix('p/')).toEqual({ deleted: 2 });
-    expect(await Array.fromAsync(kv.scan({ prefix: 'p/' }))).toEqual([]);
   });
 
   it("never deletes the services' keys, and refuses an empty prefix", async () => {

@@ -11,8 +11,8 @@ import { Crowd, connect, onSale, runOf, soldOf } from '../sim/split-world.js';
 const OLD: Versions = { ...VERSIONS, level: VERSIONS.level - 1 };
 /** Far longer than a rise takes. */
 const LONG_MS = 10_000;
-/** The newest directory format that release 0.9 opens. */
-const FORMAT_OF_0_9 = 16;
+/** The newest directory format that release 0.10 opens. */
+const FORMAT_OF_0_10 = 17;
 
 let cluster: Cluster;
 
@@ -79,10 +79,10 @@ describe('a held cluster level', () => {
     await restartAll(VERSIONS);
     await expectToStayAt(OLD.level);
     expect(cluster.nodes.some((node) => node.replica(0) === undefined)).toBe(true);
-    expect(Math.max(...formats())).toBeLessThanOrEqual(FORMAT_OF_0_9);
+    expect(Math.max(...formats())).toBe(FORMAT_OF_0_10);
     await releaseAndRise();
     await cluster.run(1_000);
-    expect(Math.min(...formats())).toBeGreaterThan(FORMAT_OF_0_9);
+    expect(Math.min(...formats())).toBeGreaterThan(FORMAT_OF_0_10);
   });
 
   it('can be set during an upgrade, and outlasts a crash of the leader of group 0 and of all nodes', async () => {

@@ -5,7 +5,6 @@ import { makeOrderId } from '../../src/client/delivery/request-id.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { requireReconciled } from '../../src/ops/backup/archiver.js';
 import { pb } from '../../src/proto/index.js';
-import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { apply, planned } from '../sim/recover.js';
@@ -180,11 +179,6 @@ describe('entering a lost ticket', () => {
     );
     const [restore] = (await cluster.finish(restoreRecords(railkv.kv).all())).values();
     expect([restore?.resumedMs !== undefined, restore?.reconciledMs]).toEqual([true, undefined]);
-  });
-
-  it('works at the level of release 0.9', async () => {
-    const { cluster, tickets } = await afterLoss('recovery', { versions: { ...VERSIONS, level: 31 } });
-    expect((await cluster.finish(tickets.enterLost(lostOrder('lost', '1-1C')))).state).toBe('sold');
   });
 
   it('needs the role operator', async () => {

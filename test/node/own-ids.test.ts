@@ -3,7 +3,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { KEYS } from '../../src/proto/services.js';
-import { VERSIONS } from '../../src/proto/versions.js';
+import { ENTRY_FORMAT_MAX, FLOOR_LEVEL, VERSIONS } from '../../src/proto/versions.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
@@ -34,18 +34,15 @@ async function skip(ms: number): Promise<void> {
   await cluster.run(10_000);
 }
 
-it.each([
-  [31, 8],
-  [32, 9],
-])('at level %i, a decrement that is repeated after 23 hours leaves %i of 10', async (level, left) => {
-  const { take } = await start({ versions: { ...VERSIONS, level } });
+it('a decrement that is repeated after 23 hours has no second effect', async () => {
+  const { take } = await start();
   expect(await take('basket-7')).toBe(9);
   await skip(23 * HOUR);
-  expect(await take('basket-7')).toBe(left);
+  expect(await take('basket-7')).toBe(9);
 });
 
-it('a write from before the rise to level 32 keeps its recorded result', async () => {
-  const { kv, take } = await start({ versions: { ...VERSIONS, level: 31 } });
+it('a write from before the rise of the level keeps its recorded result', async () => {
+  const { kv, take } = await start({ versions: { ...VERSIONS, level: FLOOR_LEVEL } });
   expect(await take('basket-7')).toBe(9);
   for (const node of cluster.nodes) {
     await cluster.finish(node.stop());
@@ -53,8 +50,8 @@ it('a write from before the rise to level 32 keeps its recorded result', async (
     await cluster.finish(node.start());
   }
   const isRaised = (node: SimNode) =>
-    (node.replica(PLAIN_GROUP)?.machine as TicketMachine | undefined)?.state.keepsBooks;
-  await cluster.until(() => cluster.nodes.every(isRaised), 'the group uses the format of level 32');
+    (node.replica(PLAIN_GROUP)?.machine as TicketMachine | undefined)?.markedFormat === ENTRY_FORMAT_MAX;
+  await cluster.until(() => cluster.nodes.every(isRaised), 'the group uses the newest format');
   expect(await take('basket-8')).toBe(8);
   expect(await take('basket-7')).toBe(9);
   expect(await cluster.finish(kv.settle('stock', 'basket-7'))).toMatchObject({ outcome: 'done' });

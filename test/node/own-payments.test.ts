@@ -7,7 +7,6 @@ import { pb, rpc } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { KEYS, type Method, SALES_CALLS } from '../../src/proto/services.js';
 import { statusFromFailure } from '../../src/proto/status-details.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import type { ClusterOptions } from '../sim/cluster.js';
 import { notAfter, purchase, RUN } from '../sim/sample-commands.js';
 import { connect, runOf } from '../sim/split-world.js';
@@ -201,23 +200,6 @@ describe('an extension and an external amount', () => {
     await done(railkv.operations.setSettings({ trustedAgencies: { names: ['north'] } }));
     await cluster.run(3_000);
     expect(await reasons('north', 'agency')).toEqual(allowed);
-  });
-
-  it('are refused below their level, where a replay returns its first result', async () => {
-    const versions = { ...VERSIONS, level: LEVEL_OF.ownPayments - 1 };
-    const { cluster, group, tickets, done, failed, hold } = await backend({ versions });
-    const first = await done(hold());
-    for (const call of [
-      () => tickets.extendHold(REFERENCE, { holdMs: MINUTE }),
-      () => tickets.confirm(REFERENCE, { external }),
-      () => hold({ requestId: 'other', external }),
-    ])
-      expect((await failed(call())).reason).toBe('VERSION_TOO_OLD');
-    const raw = purchase(cluster.time.nowMs, 'raw');
-    const { failure } = await cluster.execute(group, { ...raw, purchase: { ...raw.purchase, external } });
-    expect(failure?.reason).toBe('VERSION_TOO_OLD');
-    await done(tickets.cancel(REFERENCE));
-    expect(await done(hold())).toEqual(first);
   });
 });
 

@@ -89,14 +89,14 @@ describe('a recovery from images of all disks', () => {
   });
 
   it('stops paid sales until the reconciliation, and keeps a held level', async () => {
-    await begin({ sales: 'paid', versions: { ...VERSIONS, level: 31 } });
+    await begin({ sales: 'paid', versions: { ...VERSIONS, level: 32 } });
     await cluster.finish((await connect(cluster, 'operator')).kv.put(LEVEL_HOLD_KEY, 'held'));
     await cluster.run(1_000);
     for (const node of cluster.nodes) node.install(VERSIONS);
     await recoverDirectories(cluster, []);
     await cluster.run(10_000);
     const views = cluster.nodes.map(({ running }) => running.core.view);
-    expect(views).toMatchObject(views.map(() => ({ level: 31, salesStopped: true })));
+    expect(views).toMatchObject(views.map(() => ({ level: 32, salesStopped: true })));
     const command = purchase(cluster.time.nowMs, 'early');
     const outcome = await cluster.execute(group, command, { role: 'service' });
     expect(JSON.stringify(outcome)).toContain('the cluster was restored and may have lost sales');

@@ -44,18 +44,6 @@ describe('a survivor with a split that it has not applied', () => {
       expect(await cluster.finish(app.tickets.order(reference))).toMatchObject({ state: 'sold' });
     expect([(await disaster.buy('G1')).seat, (await disaster.buy('G7')).seat]).toEqual(['1-1B', '1-1B']);
   });
-
-  it('is not taken over by a plan of release 0.8', async () => {
-    const disaster = await start({ nodes: 3, ackQuorum: 3 });
-    const { cluster } = disaster;
-    const { lost } = await loseDuringSplit(disaster, 'G5');
-    const { format: _new, ...plan } = await planned(cluster, lost);
-    const old = { ...plan, groups: plan.groups.filter(({ isPending }) => !isPending) };
-    await expect(apply(cluster, old)).rejects.toMatchObject({
-      reason: 'VERSION_TOO_OLD',
-      message: expect.stringContaining('release 0.9'),
-    });
-  });
 });
 
 describe('a survivor from before a split', () => {
@@ -177,12 +165,11 @@ describe('a recovered group', () => {
     await disaster.expectWhole();
   });
 
-  it('stops the purchases of a paid cluster after a plan of release 0.8, through a restart and a split', async () => {
+  it('stops the purchases of a paid cluster through a restart and a split', async () => {
     const disaster = await start({ nodes: 3, ackQuorum: 3, sales: 'paid' });
     const { cluster, app, survivor, parent } = disaster;
     await disaster.loseDisks();
-    const { format: _new, ...plan } = await planned(cluster, disaster.lost.split(','));
-    await apply(cluster, plan);
+    await apply(cluster, await planned(cluster, disaster.lost.split(',')));
     await cluster.run(3_000);
     const child = await disaster.split('G5', false);
     survivor.kill();

@@ -117,6 +117,7 @@ describe('a plan', () => {
         clusterId,
         recoveryEpoch,
         recoveryId,
+        planFormat: 1,
         lostNodes: [...lost],
         replicas,
       },

@@ -85,9 +85,9 @@ describe('the nodes', () => {
       ['PAYMENT_REQUIRED', () => tickets.buy(direct('p1'))],
       ['PAYMENT_REQUIRED', () => tickets.buy({ ...direct('p1'), noPrice: true, requestId: 'k1' })],
       ['PAYMENT_REQUIRED', () => tickets.hold({ ...direct('p1'), holdMs: 60_000 })],
-      // The first of these holds is what an older order service sends, which does not support waiting rooms.
-      ['VERSION_TOO_OLD', () => ledger.hold({ ...direct('p1'), ...price })],
-      ['VERSION_TOO_OLD', () => ledger.hold({ ...direct('p1'), ...price, room: serial - 1 })],
+      // An order service sends these holds until it has noticed the room.
+      ['PAYMENT_REQUIRED', () => ledger.hold({ ...direct('p1'), ...price })],
+      ['PAYMENT_REQUIRED', () => ledger.hold({ ...direct('p1'), ...price, room: serial - 1 })],
     ] as const)
       await expect(cluster.finish(purchase())).rejects.toMatchObject({
         reason,
@@ -138,17 +138,15 @@ describe('the order service', () => {
   const cancelOther = () =>
     cluster.finish(operator.tickets.cancel('jinghu/G1/2026-12-03/k2', { buyer: 'alice' }));
 
-  it('asks for a pass, whether or not the caller says that it knows rooms', async () => {
+  it('asks for a pass', async () => {
     await admit('alice');
-    expect(await outcome(a, 'bob', 'k1', { knowsRooms: false })).toBe('PASS_REQUIRED');
+    expect(await outcome(a, 'bob', 'k1')).toBe('PASS_REQUIRED');
   });
 
   it('answers the retry of an order from before the room with that order', async () => {
     expect(await outcome(a, 'bob', 'k1')).toBe('held');
     await admit('alice');
-    for (const keyUse of [OPEN, SETTLED])
-      for (const knowsRooms of [true, false])
-        expect(await outcome(b, 'bob', 'k1', { keyUse, knowsRooms })).toBe('held');
+    for (const keyUse of [OPEN, SETTLED]) expect(await outcome(b, 'bob', 'k1', { keyUse })).toBe('held');
   });
 
   it('lets only the listed sellers join and order for buyers', async () => {

@@ -4,7 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
 import { askStatus } from '../../src/health/status.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
-import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
+import { VERSIONS } from '../../src/proto/versions.js';
 import { daysBetween } from '../../src/rules/dates.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
@@ -21,8 +21,8 @@ let group: number;
 let shop: OrderServices;
 afterEach(() => cluster.shutDown());
 
-async function start(level = VERSIONS.level): Promise<void> {
-  ({ cluster, group } = await trainOnSale({ versions: { ...VERSIONS, level } }, 1));
+async function start(): Promise<void> {
+  ({ cluster, group } = await trainOnSale({}, 1));
   shop = await OrderServices.start(cluster);
   await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('paid') }));
 }
@@ -229,12 +229,4 @@ it('is replaced in one step, and is ended before its opening only with --sell-no
   await expect(buyAtCounter(runOf('G1'))).rejects.toMatchObject({ metadata: { room: 'spring' } });
   await railkv('room end spring --sell-now --yes');
   expect((await buyAtCounter(runOf('G1'))).state).toBe('sold');
-});
-
-it('is not replaced below its cluster level', async () => {
-  await start(LEVEL_OF.replacedRooms - 1);
-  await railkv(`${CREATE} --opens +2h`);
-  const before = await settings();
-  expect(await railkv(`${CREATE} --opens +1h --replace --yes`)).toContain('VERSION_TOO_OLD');
-  expect(await settings()).toEqual(before);
 });

@@ -19,8 +19,8 @@ async function savedAt(level: number): Promise<string> {
 }
 
 it.each([
-  [31, 16],
   [32, 17],
+  [33, 18],
 ])('a snapshot of level %i has format %i', async (level, format) => {
   const directory = await savedAt(level);
   expect(JSON.parse(readFileSync(join(directory, 'manifest.json'), 'utf8')).railkvSnapshot).toBe(format);

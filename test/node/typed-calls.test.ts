@@ -7,7 +7,6 @@ import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { KEYS, type Rpc, SALES_CALLS } from '../../src/proto/services.js';
-import { VERSIONS } from '../../src/proto/versions.js';
 import { WATCH_READS_MAX } from '../../src/rules/cluster/changes.js';
 import { WATCHES_MAX } from '../../src/server/typed/typed-service.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
@@ -117,11 +116,8 @@ describe('keys', () => {
 });
 
 describe('a purchase that names a train which no search offers', () => {
-  it.each([
-    ['without a replica of its line', { replicas: 1, ackQuorum: 1 }],
-    ['whose peers accept no forwarded reads of runs', { versions: { ...VERSIONS, protocolMax: 5 } }],
-  ])('is replayed, or fails with the real cause, at a node %s', async (_, options) => {
-    await start(options);
+  it('is replayed, or fails with the real cause, at a node without a replica of its line', async () => {
+    await start({ replicas: 1, ackQuorum: 1 });
     const node = await other(group);
     const purchase = { ...PURCHASE, requestId: 'buy' };
     await call(node, SALES_CALLS.buy, purchase);

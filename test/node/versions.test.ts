@@ -11,7 +11,7 @@ import { purchase } from '../sim/sample-commands.js';
 import { at, Crowd, connect, onSale, runOf, soldOf } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
 
-const BEFORE: Versions = { protocolMin: 1, protocolMax: 5, level: FLOOR_LEVEL };
+const BEFORE: Versions = { protocolMin: 5, protocolMax: 6, level: FLOOR_LEVEL };
 
 let cluster: Cluster;
 
@@ -45,14 +45,14 @@ describe('a cluster of the previous release', () => {
       cluster.live().map((node) => (node.replica(group)!.machine as TicketMachine).markedFormat);
     const split = () => changeGroup(cluster, group, { splitGroup: { key: at('G5') } });
     await cluster.run(2_000);
-    expect(levels()).toEqual([31, 31, 31]);
+    expect(levels()).toEqual([32, 32, 32]);
 
     for (const id of ['n1', 'n2']) {
       const before = crowd.count;
       await restart(id, VERSIONS);
       await cluster.run(3_000);
       expect(crowd.count).toBeGreaterThan(before);
-      expect(levels()).toEqual([31, 31, 31]);
+      expect(levels()).toEqual([32, 32, 32]);
       expect(formats()).not.toContain(ENTRY_FORMAT_MAX);
     }
     expect(cluster.node('n1').running.core.versions.runsPrevious('n2')).toBe(false);
@@ -67,7 +67,7 @@ describe('a cluster of the previous release', () => {
     await cluster.finish(cluster.node('n2').stop());
     cluster.node('n2').install(BEFORE);
     expect(await ends('n2')).toContain(`the cluster is at level ${VERSIONS.level}`);
-    expect(await ends('n2')).toContain('supports levels up to 31: start');
+    expect(await ends('n2')).toContain('supports levels up to 32: start');
     cluster.node('n2').install(VERSIONS);
     await cluster.finish(cluster.node('n2').start());
     await cluster.run(2_000);
@@ -88,7 +88,7 @@ describe('a cluster of the previous release', () => {
     await cluster.until(() => levels().every((level) => level === VERSIONS.level), 'the new is switched on');
     await expect(cluster.join('n4', { versions: BEFORE })).rejects.toMatchObject({
       reason: 'VERSION_TOO_OLD',
-      message: expect.stringContaining('supports levels up to 31'),
+      message: expect.stringContaining('supports levels up to 32'),
     });
     await cluster.join('n4');
   });
@@ -98,7 +98,7 @@ describe('a cluster of the previous release', () => {
     cluster.node('n3').kill();
     for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
     await cluster.run(20_000);
-    expect(levels()).toEqual([31, 31]);
+    expect(levels()).toEqual([32, 32]);
     cluster.node('n3').install(VERSIONS);
     await cluster.finish(cluster.node('n3').start());
     await cluster.until(() => levels().every((level) => level === VERSIONS.level), 'the new is switched on');
@@ -160,7 +160,7 @@ describe('a process that an upgrade has left behind', () => {
     const n3 = cluster.node('n3');
     n3.kill();
     n3.install(BEFORE);
-    expect(await ends('n3')).toMatch(/reads formats up to 22|the cluster is at level \d/);
+    expect(await ends('n3')).toMatch(/reads formats up to 23|the cluster is at level \d/);
     n3.install(VERSIONS);
     await cluster.finish(n3.start());
     await cluster.run(2_000);
@@ -171,11 +171,11 @@ describe('a process that an upgrade has left behind', () => {
     const { cluster: made } = await onSale();
     cluster = made;
     const { versions, view } = cluster.node('n1').running.core;
-    const hello = { nodeId: 'n2', protocolMin: 7, protocolMax: 9, level: 40, version: '9.0' };
+    const hello = { nodeId: 'n2', protocolMin: 8, protocolMax: 9, level: 40, version: '9.0' };
     const refusal = versions.check(hello, view);
     expect(refusal?.reason).toBe('PROTOCOL');
     expect(refusal?.message).toBe(
-      "node n2 (railkv 9.0) speaks versions 7 to 9 of the protocol between nodes, node n1 (railkv sim) 5 to 6: upgrade n1 to a version that speaks one of the other's",
+      "node n2 (railkv 9.0) speaks versions 8 to 9 of the protocol between nodes, node n1 (railkv sim) 6 to 7: upgrade n1 to a version that speaks one of the other's",
     );
   });
 });

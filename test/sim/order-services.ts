@@ -133,7 +133,6 @@ export class OrderServices {
         purchase,
         pay: over.pay ?? null,
         pass: over.pass ?? '',
-        knowsRooms: over.knowsRooms ?? true,
       },
       this.byMs,
     );

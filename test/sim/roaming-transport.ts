@@ -16,10 +16,6 @@ interface Read {
   readonly read?: pb.ReadOptions.$Properties | null;
 }
 
-interface Answer {
-  readonly asOf?: pb.AsOf.$Properties | null;
-}
-
 export class RoamingTransport extends SimClientTransport {
   constructor(
     cluster: Cluster,
@@ -34,14 +30,7 @@ export class RoamingTransport extends SimClientTransport {
     request: Q,
     attempt: Attempt,
   ): Promise<DR> {
-    const call = super.unary(this.#elsewhere(request as Read) ?? address, method, request, attempt);
-    if (this.cluster.network.weather.readsAtFollowers !== true) return call;
-    return call.then((response) => {
-      // The SDK would otherwise send its next reads over the node's query stream, on which they cannot be redirected.
-      const { asOf } = response as Answer;
-      if (asOf) asOf.queryStream = false;
-      return response;
-    });
+    return super.unary(this.#elsewhere(request as Read) ?? address, method, request, attempt);
   }
 
   #elsewhere({ routed, read }: Read): string | undefined {

@@ -24,7 +24,7 @@ group disagree, replicas that differ at the same checkpoint, replicas that are m
 holds that are past their deadline, and runs of one train that sell the same seats. Exit code 5 means that it found a problem.
 
 Before an upgrade, run the doctor of the new release in the folder with the cluster file. Until the cluster has the new level, it
-also names each change of the release that concerns this cluster, with its step. Those do not change the exit code.
+also names each break of which the cluster or its file has evidence, with its step. Those do not change the exit code.
 
 --bundle writes one JSON file for a support request instead: the status, the findings, the versions, the cluster file, and the
 metrics of the processes that the cluster file lists. It contains no secret and no buyer's data, and also works while the cluster is down.`;
@@ -79,7 +79,7 @@ export function addDoctor(parent: Command, cli: Cli): void {
             `note: ${nodeId} could free about ${formatBytes(bytes)} of deleted data: ${invocation.pasteable(`railkv node compact ${nodeId}`)}\n`,
         );
       notes.push(...seats.notes);
-      const upgrade = await findUpgradeSteps(examination, client, invocation.call, values.config);
+      const upgrade = findUpgradeSteps(examination, values.config);
       notes.push(...upgrade.map((each) => renderStep(each, invocation)));
       return {
         human: `${diagnoses.map((each) => render(each, invocation)).join('')}${notes.join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? (upgrade.length === 0 ? 'nothing found' : 'no problem') : plural(findings.length, 'finding')}${upgrade.length === 0 ? '' : `, but ${plural(upgrade.length, 'step')} for the upgrade`}\n`,

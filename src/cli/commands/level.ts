@@ -2,11 +2,11 @@
 import type { Command } from '@commander-js/extra-typings';
 import { clusterLevel, viewCluster } from '../../health/cluster-view.js';
 import { pendingLevel } from '../../health/level-hold.js';
+import { FLOOR_LEVEL } from '../../proto/versions.js';
 import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
 import { addExamples, type Cli } from '../cli.js';
 import { agree } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
-import { refuseOlderRelease } from '../older-release.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 
 export function addLevel(parent: Command, cli: Cli): void {
@@ -38,11 +38,6 @@ function addRelease(level: Command, cli: Cli) {
 
 async function holdLevel(invocation: Invocation): Promise<Result> {
   const { call, colours } = invocation;
-  await refuseOlderRelease(
-    invocation,
-    'its upgrade cannot be taken back',
-    'save a snapshot with that release instead',
-  );
   const client = await invocation.client();
   const changed = !(await isHeld(invocation));
   if (changed) await client.kv.put(LEVEL_HOLD_KEY, 'held', call);
@@ -50,6 +45,10 @@ async function holdLevel(invocation: Invocation): Promise<Result> {
   const { nodes } = await viewCluster(client, call, { groups: false });
   const level = clusterLevel(nodes) ?? null;
   const pending = pendingLevel(nodes);
+  if (level !== null && level < FLOOR_LEVEL)
+    invocation.note(
+      `warning: this release raises the level to ${FLOOR_LEVEL} despite the hold, so save a snapshot with the cluster's own release before you upgrade.\n`,
+    );
   if (changed && pending !== undefined)
     invocation.note(
       `warning: every node already supports level ${pending}, so a rise may have begun before the hold. Check the level with railkv status.\n`,

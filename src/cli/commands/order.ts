@@ -165,7 +165,7 @@ async function showWithHistory(
 
 /**
  * Replaces the order in `settlement` (the stored outcome of an earlier request) with its current state, because the order may have been
- * cancelled or refunded since that request. From cluster level 32, the nodes have done that already.
+ * cancelled or refunded since that request. The nodes have done that already for a result that is marked as replayed.
  */
 async function asOfNow(
   settlement: Settlement,

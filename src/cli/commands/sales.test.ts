@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../proto/exit-codes.js';
 import { runWith } from '../testing/fakes.js';
-import { sampleCluster, sampleNode } from '../testing/samples.js';
+import { sampleCluster } from '../testing/samples.js';
 
 function apis(over: Partial<typeof sampleCluster> = {}) {
   const set: unknown[] = [];
@@ -47,12 +47,8 @@ describe('railkv sales', () => {
     expect(sent).toEqual([{ forget: ['a'] }]);
   });
 
-  function trusting(level = 31) {
-    const cluster = {
-      ...apis().cluster,
-      routes: async () => [],
-      nodeStatus: async (id: string) => sampleNode(id, [], { level }),
-    };
+  function trusting() {
+    const { cluster } = apis();
     const lists: (readonly string[])[] = [];
     const operations = { trustAgencies: async (names: readonly string[]) => void lists.push(names) };
     return { lists, client: { cluster, operations } };
@@ -63,13 +59,6 @@ describe('railkv sales', () => {
     const ran = await runWith(['sales', '--no-trusted-agencies', '--forget-fares', 'c'], client);
     expect(ran.stderr).toContain('nothing was changed');
     expect(lists).toEqual([]);
-  });
-
-  it('refuses a list that a release before 0.9 would ignore', async () => {
-    const { lists, client } = trusting(28);
-    const ran = await runWith(['sales', '--trusted-agencies', 'north'], client);
-    expect(ran.stderr).toMatch(/VERSION_TOO_OLD.*list the agencies after the upgrade/s);
-    expect([ran.code, lists]).toEqual([EXIT.refused, []]);
   });
 
   it('does not take a mode after the list for an agency', async () => {

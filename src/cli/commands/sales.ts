@@ -8,7 +8,6 @@ import { trustOption } from '../../text/trust-command.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
-import { refuseOlderRelease } from '../older-release.js';
 import { clusterOptions } from '../options.js';
 
 const LINES_SHOWN = 10;
@@ -86,8 +85,6 @@ async function run(
   trusted: readonly string[] | undefined,
 ): Promise<Result> {
   if (wanted === undefined && trusted !== undefined) refuseModeAsAgency(trusted);
-  if (trusted !== undefined)
-    await refuseOlderRelease(invocation, 'it cannot store the list', 'list the agencies after the upgrade');
   const client = await invocation.client();
   const lines = await client.tickets.lines(invocation.call);
   if (forget !== undefined && !lines.some(({ line }) => line === forget))

@@ -57,8 +57,8 @@ describe('railkv status during a rolling upgrade', () => {
   const beside = (n1: object, level: number): FakeApis =>
     clusterOf({ nodes: {}, status: { n1: { level, ...n1 }, n2: { level }, n3: { level } } });
 
-  it('advises one stop, and no rolling upgrade, beside a release before 0.9', async () => {
-    const { code, stdout } = await runWith(['status', '-o', 'json'], beside({ level: 32 }, 28));
+  it('advises one stop, and no rolling upgrade, beside a release before 0.10', async () => {
+    const { code, stdout } = await runWith(['status', '-o', 'json'], beside({ level: 33 }, 31));
     expect(JSON.parse(stdout)).toMatchObject({
       problems: [{ subject: 'n1', next: expect.stringContaining('stop all other processes and all nodes') }],
       notes: [],
@@ -67,7 +67,7 @@ describe('railkv status during a rolling upgrade', () => {
   });
 
   it.each([{ version: '0.2.0' }, { level: 99 }])('notes a node with %o, and exits with 0', async (n1) => {
-    const apis = beside(n1, 31);
+    const apis = beside(n1, 32);
     const ran = await runWith(['status'], apis);
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout).toContain('note: nodes run different versions');

@@ -5,7 +5,8 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { contentToCopy } from '../../ops/deploy/plan/source-files.js';
 import { writeZip } from '../../railway/timetable/testing/feeds.js';
-import { inputsOfInstallation, undecodableFiles } from './undecodable-files.js';
+import { readYamlFile } from '../../text/yaml-source.js';
+import { inputsOf, undecodableFiles } from './undecodable-files.js';
 
 const TEXT = '北京南\n';
 const GBK = iconv.encode(TEXT, 'gbk');
@@ -19,8 +20,8 @@ function folderWith(files: Readonly<Record<string, string | Buffer>>): string {
   return folder;
 }
 
-async function named(folder: string, file = 'cluster.yaml'): Promise<string[]> {
-  const found = await undecodableFiles(inputsOfInstallation(join(folder, file)));
+async function named(folder: string): Promise<string[]> {
+  const found = await undecodableFiles(inputsOf(readYamlFile(join(folder, 'cluster.yaml')), folder));
   return found.map(({ path }) => relative(folder, path)).sort();
 }
 
@@ -44,20 +45,14 @@ it('names every file of a cluster file that cannot be decoded, until its encodin
   expect(await named(folder)).toEqual(['fares/b.csv']);
 });
 
-it("names the machines' copies from the operator's folder, and a UTF-8 feed that is followed as GBK", async () => {
+it('names the files of a UTF-8 feed that is followed as GBK', async () => {
   const folder = folderWith({
-    'operator/cluster.yaml': 'nodes: []',
-    'machines/s1/etc/cluster.yaml': 'services: { rules: files/rules.yaml }',
-    'machines/s1/etc/files/rules.yaml': GBK,
-    'machines/t1/etc/timetable.env': 'OPTIONS=feed.zip --days 7 --layout seats.yaml --encoding=gbk\n',
-    'machines/t1/etc/feed.zip': readFileSync(writeZip({})),
-    'machines/t1/etc/seats.yaml': GBK,
+    'cluster.yaml':
+      'deploy: { timetable: { feed: feed.zip, layout: seats.yaml, options: [--encoding=gbk] } }',
+    'feed.zip': readFileSync(writeZip({})),
+    'seats.yaml': GBK,
   });
-  expect(await named(folder, 'operator/cluster.yaml')).toEqual([
-    'machines/s1/etc/files/rules.yaml',
-    'machines/t1/etc/feed.zip/routes.txt',
-    'machines/t1/etc/feed.zip/stops.txt',
-  ]);
+  expect(await named(folder)).toEqual(['feed.zip/routes.txt', 'feed.zip/stops.txt']);
 });
 
 it('copies a text with a named encoding to the machines as UTF-8, and refuses such an archive', () => {

@@ -1,20 +1,16 @@
-/** Finds the files of an installation that cannot be decoded, so that `doctor` and `deploy` name them before a process fails on them. */
+/** Finds the files of an installation that cannot be decoded, so that `deploy` names them before a process fails on them. */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { field } from '../../env/json.js';
 import { filesIn } from '../../ops/deploy/folder-files.js';
 import { secretSourcesIn } from '../../ops/local-cluster/cluster-file.js';
-import { clusterPathsOf } from '../../ops/local-cluster/data-directory.js';
 import { fareFilesIn } from '../../railway/fares/fare-folder.js';
 import { isGtfsFile } from '../../railway/fares/gtfs-fares.js';
 import { openFeed } from '../../railway/timetable/feed-source.js';
 import { TimetableError } from '../../railway/timetable/finding.js';
 import { checkedEncoding, EncodingError, encodingNamed } from '../../text/encoding.js';
 import { readKeyFile, readTextFile, TextFileError } from '../../text/text-file.js';
-import { readYamlFile } from '../../text/yaml-source.js';
-import { rememberedFeed } from './start/remembered-feed.js';
-import { ownFares } from './start/start-fares.js';
 
 export interface Input {
   readonly kind: 'text' | 'secret' | 'messages' | 'fares' | 'feed';
@@ -118,45 +114,5 @@ function followedBy([feed = '', ...rest]: readonly string[], base: string): Inpu
   return [
     { kind: 'feed', path: resolve(base, feed), encoding },
     ...texts.map((path): Input => ({ kind: 'text', path: resolve(base, path), encoding })),
-  ];
-}
-
-/**
- * Lists the files of the installation that a cluster file belongs to: those that it names, those that `railkv start` remembers, and
- * the copies that `railkv deploy` has made for the machines.
- * @throws TextFileError if a cluster file cannot be read
- */
-export function inputsOfInstallation(clusterFile: string): Input[] {
-  const base = dirname(resolve(clusterFile));
-  const machines = ['..', '.', 'site']
-    .map((output) => join(base, output, 'machines'))
-    .flatMap((folder) => namesIn(folder).map((machine) => join(folder, machine, 'etc')));
-  const copies = machines.flatMap((etc) =>
-    namesIn(etc).flatMap((name) => (/^cluster.*\.yaml$/.test(name) ? join(etc, name) : [])),
-  );
-  const followed = [base, ...machines].flatMap((etc) => {
-    const options = join(etc, 'timetable.env');
-    return existsSync(options)
-      ? followedBy(readFileSync(options, 'utf8').replace('OPTIONS=', '').split(/\s+/), etc)
-      : [];
-  });
-  return [...[clusterFile, ...copies].flatMap(inputsOfFile), ...followed];
-}
-
-const namesIn = (folder: string): string[] =>
-  statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder) : [];
-
-function inputsOfFile(path: string): Input[] {
-  const settings = readYamlFile(path, { merge: true });
-  const data = field(settings, 'dataDirectory');
-  const remembered = typeof data === 'string' ? rememberedFeed(clusterPathsOf(path, data).data) : {};
-  const { feed, layout } = remembered;
-  const { fares, faresEncoding } = ownFares(remembered);
-  const encoding = remembered.encoding && encodingNamed(remembered.encoding, '--encoding');
-  return [
-    ...inputsOf(settings, dirname(path)),
-    ...(feed === undefined ? [] : [{ kind: 'feed', path: feed, encoding } as const]),
-    ...(layout === undefined ? [] : [{ kind: 'text', path: layout, encoding } as const]),
-    ...(fares === undefined ? [] : [{ kind: 'fares', path: fares, encoding: faresEncoding } as const]),
   ];
 }

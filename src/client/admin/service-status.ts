@@ -11,7 +11,7 @@ export async function serviceStatus(
   address: string,
   deadline: Deadline,
 ): Promise<ServiceStatus> {
-  const { services, faults, certificateUntilMs, credentials, faresHash, freeAlone, withdrawn, version } =
+  const { services, faults, certificateUntilMs, credentials, faresHash, withdrawn, version } =
     await transport.unary(address, MONITORING.serviceStatus, {}, deadline.attempt(metadata));
   return {
     services,
@@ -19,7 +19,7 @@ export async function serviceStatus(
     ...(certificateUntilMs > 0 && { certificateUntilMs }),
     ...withdrawnFromWire(withdrawn),
     ...(credentials && { credentials: credentialReportFrom(credentials) }),
-    ...(faresHash !== '' && { faresHash, freeAlone }),
+    ...(faresHash !== '' && { faresHash }),
     faults: faults.map(({ kind, cause, next, node }) => ({
       ...(node && { node }),
       kind,

@@ -108,7 +108,6 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     }),
     ...withdrawnFromWire(status.withdrawn),
     ...(status.gateways.length > 0 && { gateways: status.gateways.map(gatewayFrom) }),
-    ...(status.unpaidAgencies.length > 0 && { unpaidAgencies: [...status.unpaidAgencies] }),
     ...(status.memoryWarning ? { memoryWarning: status.memoryWarning } : {}),
     ...(status.corruptTable ? { corruptTable: status.corruptTable } : {}),
     ...(typeof status.erasureOverdueSinceMs === 'number' && {

@@ -255,8 +255,6 @@ export interface NodeStatus {
   readonly auditCut?: { readonly untilMs: number; readonly limitBytes: number };
   /** The absolute path of the node's cluster file. Absent if that is cluster.yaml in its working directory, or if it has none. */
   readonly clusterFile?: string;
-  /** The agencies that have bought without a payment at this node. Only a node of release 0.9 reports them. */
-  readonly unpaidAgencies?: readonly string[];
   /** The gateways that have reported to the node within the last 10 seconds. Absent if there is none. */
   readonly gateways?: readonly ReportedGateway[];
   /** The list of withdrawn holders that the process uses. Absent without TLS. */
@@ -419,8 +417,6 @@ export interface ServiceStatus {
   readonly withdrawn?: WithdrawalSummary;
   /** Equal for processes that have the same fares and reduced fares. Absent if the process takes no orders. */
   readonly faresHash?: string;
-  /** The kinds of passenger who travel free without a paying passenger. It is present together with `faresHash`. */
-  readonly freeAlone?: readonly string[];
 }
 
 /** A condition that keeps a service from doing its work. */

@@ -11,8 +11,6 @@ import { type Audit, auditedCall } from '../identity/audit.js';
 import { authoriseCall } from '../identity/permissions.js';
 
 export interface CallContext {
-  /** Whether the call names its cluster, as every release of the SDK does. It is no credential. */
-  readonly isFromSdk?: boolean;
   readonly path: string;
   readonly caller: Caller;
   /** Wall-clock time in milliseconds. It is slightly earlier than the gRPC deadline, so that a response can still arrive in time. */
@@ -75,8 +73,7 @@ export class CallContexts {
     const caller = this.identity.identify(call);
     this.#checkCluster(call.metadata);
     this.#authorise(caller, call);
-    const isFromSdk = call.metadata.get(CLUSTER_METADATA).length > 0;
-    return { path: call.getPath(), caller, deadlineMs: this.#deadline(call), isFromSdk };
+    return { path: call.getPath(), caller, deadlineMs: this.#deadline(call) };
   }
 
   /**

@@ -57,10 +57,7 @@ const CHECKS: readonly Check[] = [
   {
     claim: 'the services work, and nothing blocks sales',
     title: 'the services work, and no fault keeps passengers from buying',
-    run: ({ view }) =>
-      salesProblems(view).filter(
-        (problem) => !isTimetableNote(problem) && problem.kind !== 'passenger-secret-pending',
-      ),
+    run: ({ view }) => salesProblems(view).filter((problem) => !isTimetableNote(problem)),
   },
 ];
 

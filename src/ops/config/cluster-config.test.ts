@@ -183,20 +183,17 @@ describe('cluster.yaml', () => {
   });
 });
 
-describe('a limit that was renamed', () => {
+describe('a limit', () => {
   const limitsOf = (limits: string) =>
     parseClusterConfig(yaml({ top: `limits: { ${limits} }` }), 'cluster.yaml').limits;
 
-  it('can be set by either name', () => {
+  it('is set by its name', () => {
     const expected = { ...DEFAULT_LIMITS, concurrentCheckpoints: 5, responseCache: 1024 };
     expect(limitsOf('concurrentCheckpoints: 5, responseCache: 1KiB')).toEqual(expected);
-    expect(limitsOf('checkpointsAtOnce: 5, answers: 1KiB')).toEqual(expected);
   });
 
-  it('cannot be set by both', () => {
-    expect(() => limitsOf('responseCache: 1KiB, answers: 2KiB')).toThrow(
-      /limits.answers: is not a key that railkv knows/,
-    );
+  it('is refused under a name that railkv does not know', () => {
+    expect(() => limitsOf('answers: 2KiB')).toThrow(/limits.answers: is not a key that railkv knows/);
   });
 });
 

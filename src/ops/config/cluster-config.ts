@@ -13,7 +13,6 @@ import type { StoreConfig } from '../../server/config/store-config.js';
 import type { ConfiguredBackup } from './backup-section.js';
 import { ConfigDocument } from './config-document.js';
 import { crossChecks } from './cross-checks.js';
-import { withPresentNames } from './renames.js';
 import { clusterSchema, type RawCluster } from './schema.js';
 
 export interface ClusterConfig extends StoreConfig {
@@ -42,7 +41,7 @@ const FOR_DEPLOY =
  * @throws ConfigError
  */
 export function clusterConfigOf(document: ConfigDocument, data: unknown): ClusterConfig {
-  const raw = document.parse(clusterSchema, withPresentNames(data));
+  const raw = document.parse(clusterSchema, data);
   const ackQuorum = raw.cluster.ackQuorum ?? majorityOf(raw.cluster.replicas);
   const limits = Object.freeze({ ...DEFAULT_LIMITS, ...definedOf(raw.limits) });
   document.refuse(crossChecks(raw, ackQuorum, limits));

@@ -18,7 +18,7 @@ export function writeJobState(directory: string, { state, why }: ProcessState): 
   writeFileSync(join(directory, 'state'), `${state} ${why}\n`);
 }
 
-/** Returns undefined without the directory, as for a process that an older unit has started. */
+/** Returns undefined without the directory, as for a timer or a process that has ended. */
 export function readJobState(directory: string): ProcessState | undefined {
   if (!existsSync(directory)) return undefined;
   const [word, ...why] = (readIfThere(join(directory, 'state')) ?? '').trim().split(' ');

@@ -13,7 +13,7 @@ import type { NewOrders } from './new-orders.js';
  * (edge/identity/acting-for.ts).
  */
 export type OrdersService = ServedAll<typeof ORDERS> & {
-  tariffStatus?(): Pick<pb.ServiceStatusResponse.$Properties, 'faresHash' | 'freeAlone'>;
+  tariffStatus?(): Pick<pb.ServiceStatusResponse.$Properties, 'faresHash'>;
 };
 export type ItinerariesService = ServedAll<typeof ITINERARIES>;
 export type RoomsService = ServedAll<typeof ROOMS>;
@@ -88,7 +88,6 @@ export const FAULT_KINDS = [
   'transfers-unmatched',
   'passenger-key-differs',
   'passenger-secret-missing',
-  'passenger-secret-pending',
   'node-unreachable',
   'provider-unreachable',
   'provider-refuses',

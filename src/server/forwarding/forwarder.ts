@@ -9,7 +9,7 @@ import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { authoriseCall } from '../../edge/identity/permissions.js';
 import type { Timer } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import { FORWARDABLE, FORWARDED_BYTES_MAX, isNewlyForwardable } from '../../proto/forwarding.js';
+import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { CHANGES } from '../../proto/services.js';
@@ -116,14 +116,6 @@ export class Forwarder implements ForwardingService {
     else waiting.resolve({ response: Buffer.from(response ?? []) });
   }
 
-  /** Returns why a method cannot be forwarded to a node at present, or undefined if it can. */
-  blocker(node: string, name: string): string | undefined {
-    const { liveness, versions } = this.node.core;
-    if (!liveness.isReachable(node)) return 'that node does not respond';
-    if (!versions.runsPrevious(node) || !isNewlyForwardable(name)) return undefined;
-    return `that node's version accepts no forwarded calls of ${name}`;
-  }
-
   /** @throws RailkvError INVALID_REQUEST, PERMISSION_DENIED, NO_LEADER or SERVER_BUSY. */
   #admit({ role }: Caller, asked: pb.ForwardRequest.$Properties, node: string, bytes: number): Usage {
     const name = asked.method ?? '';
@@ -134,8 +126,7 @@ export class Forwarder implements ForwardingService {
         `the method "${name.slice(0, 64)}" cannot be forwarded: forward only methods that need a leader, such as Tickets/Execute`,
       );
     authoriseCall(role, method.path);
-    const blocker = this.blocker(node, name);
-    if (blocker !== undefined) throw this.#notSent(node, blocker);
+    if (!this.node.core.liveness.isReachable(node)) throw this.#notSent(node, 'that node does not respond');
     if (bytes > FORWARDED_BYTES_MAX)
       throw this.#notSent(node, `the request has ${bytes} bytes, and the limit is ${FORWARDED_BYTES_MAX}`);
     const isFeed = method.path === CHANGES.keys.path;

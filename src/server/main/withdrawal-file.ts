@@ -35,7 +35,7 @@ export function readWithdrawals(path: string): WithdrawalRecords {
 export function summarise(records: WithdrawalRecords, path: string): WithdrawalSummary {
   let latestMs = 0;
   for (const { atMs } of records.values()) latestMs = Math.max(latestMs, atMs);
-  // The checksum leaves out the times of lifts, so that it equals that of a process of release 0.9 with the same file.
+  // The checksum leaves out the times of lifts, so that it equals that of a process of release 0.10 with the same file.
   const checksum = createHash('sha256')
     .update(formatWithdrawals(withoutLifts(records)))
     .digest()

@@ -9,13 +9,11 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
-import { sameRange } from '../../rules/cluster/range-map.js';
 import type { LogEnd } from '../../store/group-recovery.js';
 import { isPlacement } from '../host/new-group.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import { waitForApplied } from '../host/peers/wait-for-applied.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
-import { pendingSplits } from './pending-splits.js';
 import { type LossCore, lossAtTakeover } from './possible-loss.js';
 import { type Repair, resetGroup, stopGroup } from './repair-group.js';
 import { encodeCuts, encodeTakeover } from './reset-entries.js';
@@ -36,8 +34,6 @@ interface Order extends Repair {
   readonly unwantedChildren: readonly GroupId[];
   readonly keepsRangeVersion: boolean;
   readonly remove: boolean;
-  /** True if the plan was made by a release before 0.9, which compares no key ranges. */
-  readonly isOldPlan: boolean;
   readonly id: string;
   readonly lostNodes: readonly string[];
 }
@@ -62,7 +58,6 @@ export async function recoverReplicas(
     if (core.liveness.isReachable(node))
       throw stale(`node ${node}, which the plan declares lost, is reachable from node ${core.config.nodeId}`);
   for (const order of open) if (!order.isPending) check(core, order);
-  for (const order of open) if (order.isOldPlan && order.takeOver) await checkOldPlan(core, order);
   let changed = open.filter(({ replica }) => replica > 0).length;
   // An earlier recovery has given every node a tombstone for the child, also one whose discarded parent still has the child's rows.
   for (const { group, replica, isPending } of open) if (isPending) await core.store.admit(group, replica);
@@ -93,23 +88,6 @@ async function applyTakeovers(core: RecoveringCore, orders: readonly Order[]): P
   }
 }
 
-/** @throws RailkvError VERSION_TOO_OLD if this node knows of a split that the replica has not applied */
-async function checkOldPlan(core: RecoveringCore, { group }: Order): Promise<void> {
-  const replica = core.host.get(group);
-  if (replica === undefined) return;
-  const { epoch, range } = replica.meta;
-  const placed = core.view.group(group);
-  const isBehind =
-    placed !== undefined &&
-    placed.epoch.rangeVersion >= epoch.rangeVersion &&
-    !sameRange(placed.range, range);
-  if (isBehind || (await pendingSplits(replica)).length > 0)
-    throw new RailkvError(
-      'VERSION_TOO_OLD',
-      `group ${group} has a split that its replica on node ${core.config.nodeId} has not applied, and this plan could make two groups sell the same trains, so this node changed nothing: make and apply a new plan with the railkv command of release 0.9 or later`,
-    );
-}
-
 const stale = (what: string): RailkvError =>
   new RailkvError(
     'PLAN_STALE',
@@ -126,6 +104,11 @@ function ordersOf(core: RecoveringCore, request: pb.RecoverRequest.$Properties):
   const epoch = request.recoveryEpoch ?? 0;
   const lostNodes = [...(request.lostNodes ?? [])].sort();
   const format = request.planFormat ?? 0;
+  if (format === 0)
+    throw new RailkvError(
+      'VERSION_TOO_OLD',
+      'the recovery plan has no format, so it compares no key ranges and could make two groups sell the same trains: make and apply a new plan with the railkv command of this release',
+    );
   if (format > RECOVERY_PLAN_FORMAT)
     throw new RailkvError(
       'VERSION_TOO_OLD',
@@ -149,7 +132,6 @@ function ordersOf(core: RecoveringCore, request: pb.RecoverRequest.$Properties):
     successor: wire.successor ?? 0,
     takeOver: wire.takeOver ?? false,
     isPending: wire.isPending ?? false,
-    isOldPlan: format === 0,
     remove: wire.remove ?? false,
     unwantedChildren: wire.unwantedChildren ?? [],
     keepsRangeVersion: wire.keepsRangeVersion ?? false,
@@ -228,7 +210,7 @@ async function takeOver(core: RecoveringCore, order: Order): Promise<void> {
   const only = { replica: successor, node: core.config.nodeId, learner: false };
   const change = encodeTakeover(only, epoch, {
     loss,
-    keepsRangeVersion: keepsRangeVersion(core, before, order),
+    keepsRangeVersion: keepsRangeVersion(order),
   });
   const cuts = encodeCuts(order.cuts, [only], epoch);
   const index = await core.store.takeOver(group, {
@@ -256,14 +238,9 @@ function revive(core: RecoveringCore, order: Order): HostedReplica | undefined {
   return core.registry.open(order.group);
 }
 
-/** Group 0 can record a split from the parent's report only while the parent has the version of that split. An old plan has no other way. */
-function keepsRangeVersion({ view }: RecoveringCore, { group, meta }: HostedReplica, order: Order): boolean {
-  const isUnrecorded = (view.group(group)?.epoch.rangeVersion ?? 0) < meta.epoch.rangeVersion;
-  return (
-    order.cuts.length === 0 &&
-    (isPlacement(group) || order.keepsRangeVersion || (order.isOldPlan && isUnrecorded))
-  );
-}
+/** Group 0 can record a split from the parent's report only while the parent has the version of that split. */
+const keepsRangeVersion = (order: Order): boolean =>
+  order.cuts.length === 0 && (isPlacement(order.group) || order.keepsRangeVersion);
 
 async function giveUp(core: RecoveringCore, order: Order): Promise<void> {
   const { group, successor, epoch, id, lostNodes } = order;

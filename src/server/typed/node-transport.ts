@@ -154,14 +154,13 @@ export class NodeTransport implements ClientTransport {
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<Buffer> {
-    const { config } = this.paths.node.core;
+    const { config, liveness } = this.paths.node.core;
     const nodeId = method.path === PLACEMENT.getCluster.path ? config.nodeId : this.#nodeAt(address);
     const name = queryName(method);
-    const blocker = nodeId === config.nodeId ? undefined : this.paths.forwarder.blocker(nodeId, name);
-    if (blocker !== undefined) {
+    if (nodeId !== config.nodeId && !liveness.isReachable(nodeId)) {
       this.lastError = new RailkvError(
         'UNREACHABLE',
-        `node ${config.nodeId} cannot forward the call to node ${nodeId}, because ${blocker}: retry, or call another node`,
+        `node ${config.nodeId} cannot forward the call to node ${nodeId}, because that node does not respond: retry, or call another node`,
       );
       throw this.lastError;
     }

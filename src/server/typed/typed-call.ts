@@ -31,9 +31,8 @@ export function check(problem: Problem | undefined): void {
 /**
  * Returns the options of a command.
  *
- * A command with the caller's request id gets the longest timeout, and only the signal ends it. The SDK derives the command's expiry
- * from the timeout, so even a cluster below level 32 stores the result for NOT_AFTER_MS_MAX, and does not abandon the id when the call's
- * time is over.
+ * A command with the caller's request id gets the longest timeout, and only the signal ends it. The SDK therefore does not abandon the id
+ * when the call's time is over.
  * @param requestId The caller's request id, or an empty string.
  */
 export function commandOptions({ options }: TypedCall, requestId: string): CommandOptions {

@@ -9,7 +9,7 @@ type Command = pb.PlacementCommand.$Properties;
 type IsNeeded = (command: Command, recoveryEpoch: number, level: number) => unknown;
 
 /** The first cluster level that allows each format, from format 1 on. */
-const FIRST_LEVELS = [1, 2, 5, 7, 13, 15, 17, 19, 21, 22, 24, 25, 26, 29, 30, 31, 32];
+const FIRST_LEVELS = [1, 2, 5, 7, 13, 15, 17, 19, 21, 22, 24, 25, 26, 29, 30, 31, 32, 33];
 
 export const firstLevelOf = (format: number): number => FIRST_LEVELS[format - 1]!;
 

@@ -6,7 +6,7 @@
 import { DIRECTORY_FORMAT } from '../../proto/versions.js';
 import type { Engine } from '../engine.js';
 import { forwardingTo } from '../forwarding-engine.js';
-import { ROW_BOOKS } from '../state/key-bytes.js';
+import { ROW_LEVEL_33 } from '../state/key-bytes.js';
 import { groupRowOf } from '../state/physical-key.js';
 import type { OpenIdentity } from './identity.js';
 
@@ -15,7 +15,7 @@ export function withFormatUpgrade(engine: Engine, identity: OpenIdentity): Engin
     ...forwardingTo(engine),
     write: (ops, options) => {
       const isRaised = identity.current.format === DIRECTORY_FORMAT;
-      if (isRaised || !ops.some(({ key }) => groupRowOf(key) === ROW_BOOKS))
+      if (isRaised || !ops.some(({ key }) => groupRowOf(key) === ROW_LEVEL_33))
         return engine.write(ops, options);
       return identity.raiseFormat(DIRECTORY_FORMAT).then(() => engine.write(ops, options));
     },

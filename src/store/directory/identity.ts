@@ -6,7 +6,7 @@
  */
 import { die } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
-import { DIRECTORY_FORMAT, FLOOR_DIRECTORY_FORMAT } from '../../proto/versions.js';
+import { DIRECTORY_FORMAT, directoryFormatOf, FLOOR_LEVEL } from '../../proto/versions.js';
 import type { Disk } from '../engine.js';
 import { SlotFile } from '../log/slot-file.js';
 import { StoreError } from '../store-error.js';
@@ -65,7 +65,7 @@ export async function createIdentity(disk: Disk, cluster: string, node: string):
   const payload = encode({
     cluster,
     node,
-    format: FLOOR_DIRECTORY_FORMAT,
+    format: directoryFormatOf(FLOOR_LEVEL),
     incarnation: 0,
     bootIds: [],
     starts: [],
@@ -131,7 +131,7 @@ export async function raiseIncarnation(
 ): Promise<NodeIdentity> {
   const bootIds = [bootId, ...identity.bootIds].slice(0, BOOT_IDS_MAX);
   const starts = [batch, ...identity.starts].slice(0, BOOT_IDS_MAX);
-  const format = Math.max(identity.format, FLOOR_DIRECTORY_FORMAT);
+  const format = Math.max(identity.format, directoryFormatOf(FLOOR_LEVEL));
   const raised = { ...identity, format, incarnation: identity.incarnation + 1, bootIds, starts };
   await file.write(encode(raised));
   return raised;

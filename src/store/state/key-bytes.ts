@@ -50,6 +50,8 @@ export const ROW_PARTIES: RowKey = 'p';
 export const ROW_AISLES: RowKey = 'a';
 /** The group notifies the buyer of an order with a price in every sales mode, and keeps a paid order until it is archived. */
 export const ROW_BOOKS: RowKey = 'b';
+/** The group applies the rules of cluster level 33. */
+export const ROW_LEVEL_33: RowKey = 'd';
 
 /** A marker is an empty row, which only records that the group has begun to use a feature. */
 export const MARKER_ROWS: ReadonlySet<RowKey> = new Set([
@@ -64,4 +66,5 @@ export const MARKER_ROWS: ReadonlySet<RowKey> = new Set([
   ROW_PARTIES,
   ROW_AISLES,
   ROW_BOOKS,
+  ROW_LEVEL_33,
 ]);

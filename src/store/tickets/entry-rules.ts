@@ -7,6 +7,7 @@ import {
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
   ROW_FACTS,
+  ROW_LEVEL_33,
   ROW_LIFE_CYCLE,
   ROW_PARTIES,
 } from '../state/key-bytes.js';
@@ -48,6 +49,7 @@ const MARKERS = [
   [ROW_PARTIES, versions.PARTIES_ENTRY_FORMAT],
   [ROW_AISLES, versions.AISLES_ENTRY_FORMAT],
   [ROW_BOOKS, versions.BOOKS_ENTRY_FORMAT],
+  [ROW_LEVEL_33, versions.LEVEL_33_ENTRY_FORMAT],
 ] as const;
 
 export const rulesOf = versions.byFormat(versions.ENTRY_FORMAT_MAX, (format) => {

@@ -29,7 +29,7 @@ import { journeysOfARun, livesOfAnOrder, livesOfARun, randomEntries } from './te
 import { oldWriter } from './testing/released-entry.js';
 import { encodeEntry, Replica, type Sent, WHOLE_RANGE } from './testing/replica.js';
 
-/** The hashes by format. Format 0 is an entry without that field. Never edit one to make the test pass. */
+/** The hashes by format. Format 0 is an entry without that field. Never edit that of a released format to make the test pass. */
 const RECORDED = [
   'd8b7931d901ac7a5', // 0
   'c622507fb453c72a', // 1
@@ -55,6 +55,7 @@ const RECORDED = [
   'b0c742b937a07435', // 21
   '835454cf3541cbb5', // 22
   '8c73f9a14409c1f7', // 23
+  '7827f455b7ce5085', // 24
 ];
 
 const LIVES = [randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun].flatMap((lives) =>

@@ -10,10 +10,10 @@ import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import { dividesTag } from '../../proto/kv-txn.js';
 import {
-  AISLES_ENTRY_FORMAT,
   BOOKS_ENTRY_FORMAT,
   ENTRY_FORMAT,
   ENTRY_FORMAT_MAX,
+  LEVEL_33_ENTRY_FORMAT,
   SWEEPS_ENTRY_FORMAT,
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
@@ -21,7 +21,7 @@ import { boundaryOf } from '../../rules/cluster/boundary.js';
 import { saleOpensMs } from '../../rules/trains/sale-window.js';
 import { fromLatin1 } from '../latin1.js';
 import type { BucketId, Rows } from '../state/bucket.js';
-import { ROW_SHARED } from '../state/key-bytes.js';
+import { ROW_LEVEL_33, ROW_SHARED } from '../state/key-bytes.js';
 import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
 import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
 import { applyCommand } from './commands/apply-command.js';
@@ -181,8 +181,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
 
   /** The newest format that the group has used. It is 0 if that is older than the floor's, or if the group's rows are not loaded yet. */
   get markedFormat(): number {
-    if (this.state.keepsBooks) return BOOKS_ENTRY_FORMAT;
-    return this.state.countsAisles ? AISLES_ENTRY_FORMAT : 0;
+    if (this.state.markers.has(ROW_LEVEL_33)) return LEVEL_33_ENTRY_FORMAT;
+    return this.state.keepsBooks ? BOOKS_ENTRY_FORMAT : 0;
   }
 
   /** An entry that moves the next rows of the hash buckets into the key tree, and makes the group use the given format. */

@@ -142,7 +142,7 @@ class FloorScene extends Scene {
       for (const { group } of host.replicas()) {
         const machine = registry.tickets(group)?.replica.machine;
         if (machine === undefined || machine.timeMs === 0) continue;
-        if (!machine.state.countsAisles)
+        if (machine.markedFormat < FLOOR.entryFormat)
           return `group ${group} on ${id} has applied no entry of the floor's format`;
         if (!machine.canSplitKeys) return `group ${group} on ${id} still has hash buckets`;
       }

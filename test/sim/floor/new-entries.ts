@@ -4,7 +4,7 @@ import type { SimNode } from '../cluster.js';
 import type { SimEvent } from '../world.js';
 
 /** The numbers are literal, so that a wrong number in the product is found. */
-export const FLOOR = { level: 31, entryFormat: 22, placementFormat: 16 } as const;
+export const FLOOR = { level: 32, entryFormat: 23, placementFormat: 17 } as const;
 
 export class NewEntries {
   readonly #recorded: ReadonlySet<string>;
@@ -46,7 +46,7 @@ function readPlacementEntry(data: Uint8Array) {
   return { format, isAllowed: command == null || format >= FLOOR.placementFormat, step };
 }
 
-/** Timers, digest points and splits keep their numbers, by which release 0.9 recognises them. */
+/** Timers, digest points and splits keep their numbers, by which the previous release recognises them. */
 function readTicketEntry(data: Uint8Array) {
   const { format, commands, purchases, migrateKeys, sweepKeys } = pb.CommandEntry.decode(data);
   const isBare = commands.length === 0 && purchases == null && !migrateKeys && !sweepKeys;

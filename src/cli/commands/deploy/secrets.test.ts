@@ -1,6 +1,6 @@
 /** Tests that no command loses a secret of a deployment, and that the rotations of the manual pass `railkv deploy`. */
 import { X509Certificate } from 'node:crypto';
-import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { TrialSite } from '../../testing/trial-site.js';
@@ -168,6 +168,17 @@ describe('railkv deploy', () => {
     await site.deploy('--sales-changed');
     await site.deploy();
     expect((await site.run('--sales-changed')).code).toBe(EXIT.usage);
+  });
+
+  it('compares the sales mode with an earlier deployment that calls it told', async () => {
+    const { site, refusal } = await deployed();
+    const copies = globSync(site.path('**/machines/*/etc/cluster*.yaml'));
+    expect(copies).not.toEqual([]);
+    for (const copy of copies)
+      writeFileSync(copy, readFileSync(copy, 'utf8').replace('sales: paid', 'sales: told'));
+    expect(await refusal()).toMatch(/railkv sales .*paid.*--sales-changed/);
+    site.edit('sales: paid', 'sales: notify');
+    await site.deploy();
   });
 
   it('needs no option for the rotation of the CAs, the token key and the session key', async () => {

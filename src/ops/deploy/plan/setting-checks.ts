@@ -7,12 +7,15 @@ import { SALES_MODES } from '../../../proto/placement-names.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { trustCommand } from '../../../text/trust-command.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { withPresentNames } from '../../config/renames.js';
 import type { Deployment } from './deployment.js';
 
 const shape = z.object({
   cluster: z.object({
-    sales: z.enum(SALES_MODES).default('open'),
+    // The folder of an earlier deployment can have `told`, which was the name of `notify`.
+    sales: z
+      .enum(SALES_MODES)
+      .or(z.literal('told').transform(() => 'notify' as const))
+      .default('open'),
     trustedAgencies: z.array(z.string()).default([]),
   }),
   web: z
@@ -36,7 +39,7 @@ function distributedIn(output: string): Distributed[] {
       .filter((name) => /^cluster.*\.yaml$/.test(name))
       .flatMap((name) => {
         try {
-          return shape.parse(withPresentNames(parse(readFileSync(join(folder, name), 'utf8'))));
+          return shape.parse(parse(readFileSync(join(folder, name), 'utf8')));
         } catch {
           return [];
         }

@@ -15,7 +15,6 @@ nodes: [{ id: n1, peer: 127.0.0.1:1, client: 127.0.0.1:2, http: 127.0.0.1:3 }]`;
   };
   expect(inFile('', 'notify')).not.toContain('cluster.sales');
   expect(inFile(', sales: notify', 'notify')).not.toContain('cluster.sales');
-  expect(inFile(', sales: told', 'notify')).not.toContain('cluster.sales');
   expect(inFile(', sales: notify', 'paid')).toContain('cluster.sales');
   expect(inFile(', sales: paid', 'notify')).toContain('cluster.sales');
 });

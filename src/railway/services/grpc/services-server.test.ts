@@ -97,7 +97,7 @@ it('only a process that serves payments begins the payment of a checkout', async
   expect(await linkFrom(orders, PAYMENTS_ONLY)).toBe('https://bank.test/p1');
 });
 
-it('a refund, a change and their quotes need a passenger or all_passengers, except from the SDK of 0.9', async () => {
+it('a refund, a change and their quotes need a passenger or all_passengers', async () => {
   const accept = async () => ({});
   const orders = { refund: accept, quoteRefund: accept, quoteChange: accept, place: accept };
   const { address } = await serve({ orders: orders as unknown as OrdersService });
@@ -116,7 +116,7 @@ it('a refund, a change and their quotes need a passenger or all_passengers, exce
   expect(await outcomes({})).toEqual(['INVALID_REQUEST']);
   expect(await outcomes({ allPassengers: true })).toEqual(['OK']);
   expect(await outcomes({ passengerIds: ['p'] })).toEqual(['OK']);
-  expect(await outcomes({}, { cluster: 'c-1' })).toEqual(['OK']);
+  expect(await outcomes({}, { cluster: 'c-1' })).toEqual(['INVALID_REQUEST']);
 });
 
 it('a client whose token may change makes unary calls', async () => {

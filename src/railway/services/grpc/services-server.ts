@@ -203,6 +203,7 @@ export class ServicesServer {
     const { path, requestDeserialize, responseSerialize } = method;
     const needsNodes = path !== MONITORING.serviceStatus.path;
     const run: typeof serve = async (caller, request, deadlineMs) => {
+      checkSelection(path, request);
       const refusal = needsNodes ? this.parts.refusal?.('nodes') : undefined;
       if (refusal !== undefined) throw refusal;
       this.#settlements.admit(method, caller);
@@ -217,14 +218,8 @@ export class ServicesServer {
             .then(done, failed);
         },
       });
-    return unaryHandler(
-      this.#listener.handlers,
-      method,
-      async ({ caller, deadlineMs, isFromSdk }, request) => {
-        // The SDK refuses an empty selection itself, and up to release 0.9 it sends an empty list for all passengers.
-        if (!isFromSdk) checkSelection(path, request);
-        return await run(caller, request, deadlineMs);
-      },
+    return unaryHandler(this.#listener.handlers, method, ({ caller, deadlineMs }, request) =>
+      run(caller, request, deadlineMs),
     );
   }
 }

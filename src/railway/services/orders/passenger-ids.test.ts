@@ -1,10 +1,9 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Clock, silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import { PassengerKey } from '../../../rules/orders/passenger-document.js';
 import { PASSENGER_KEY } from '../../../rules/orders/passenger-key-record.js';
-import { PassengerIds, type PassengerKeyStore, type PassengerSecret } from './passenger-ids.js';
+import { PassengerIds, type PassengerSecret } from './passenger-ids.js';
 import { memoryKv } from './testing/memory-kv.js';
 
 const DOCUMENT = 'E12345678';
@@ -22,31 +21,22 @@ const clock = {
   },
 } as Clock;
 
-/** A cluster in which node n1 lags behind group 0, and n3 is down. */
-function clusterAt(level: number, record?: string) {
+function clusterWith(record?: string) {
   const kv = memoryKv(new Map(record === undefined ? [] : [[PASSENGER_KEY, Buffer.from(record)]]));
-  const state = { level, seed: 0 };
-  const cluster = {
-    describe: async () => ({ nodes: ['n1', 'n2', 'n3'].map((nodeId) => ({ nodeId })) }),
-    nodeStatus: async (node: string) =>
-      node === 'n3'
-        ? await Promise.reject(new Error('down'))
-        : { clusterLevel: node === 'n1' ? 1 : state.level },
-  } as unknown as PassengerKeyStore['cluster'];
+  let seed = 0;
   function service(text?: string, origin: PassengerSecret['origin'] = 'configured'): PassengerIds {
-    const env = { clock, random: seededRandom(++state.seed), log: silentLogger };
-    const ids = new PassengerIds({ kv, cluster }, env, text === undefined ? undefined : { text, origin });
+    const env = { clock, random: seededRandom(++seed), log: silentLogger };
+    const ids = new PassengerIds({ kv }, env, text === undefined ? undefined : { text, origin });
     onTestFinished(() => ids.stop());
     return ids;
   }
-  return { kv, state, service, stored: () => String(kv.keys.get(PASSENGER_KEY)) };
+  return { kv, service, stored: () => String(kv.keys.get(PASSENGER_KEY)) };
 }
-const [HELD, PRESENT] = [LEVEL_OF.passengerSecret - 1, LEVEL_OF.passengerSecret];
 const idFrom = async (ids: PassengerIds, typed = DOCUMENT) => (await ids.of([typed], {}))[0];
 
 describe('the passenger ids of order services', () => {
   it('are equal in two processes that create the key concurrently, and neither stores a number or the secret', async () => {
-    const { kv, service, stored } = clusterAt(PRESENT);
+    const { kv, service, stored } = clusterWith();
     const [one, other] = await Promise.all(
       [DOCUMENT, 'e 1234 5678'].map((typed) => idFrom(service('hidden'), typed)),
     );
@@ -58,7 +48,7 @@ describe('the passenger ids of order services', () => {
   it.each(['new', undefined])(
     'are refused with the secret %s in place of the right one, until the key is deleted',
     async (text) => {
-      const { kv, service } = clusterAt(PRESENT);
+      const { kv, service } = clusterWith();
       await idFrom(service('old'));
       const changed = service(text);
       await expect(idFrom(changed)).rejects.toMatchObject(REFUSED);
@@ -73,14 +63,14 @@ describe('the passenger ids of order services', () => {
   it.each(['oops', '{"wrappedSalt":"AAAA","fingerprint":"0"}'])(
     'are refused if the record is %s, which is not overwritten',
     async (record) => {
-      const { service, stored } = clusterAt(PRESENT, record);
+      const { service, stored } = clusterWith(record);
       await expect(idFrom(service('secret'))).rejects.toThrow(PASSENGER_KEY);
       expect(stored()).toBe(record);
     },
   );
 
   it('need one to five valid numbers, and an error names the position but not the number', async () => {
-    const ids = clusterAt(PRESENT).service('secret');
+    const ids = clusterWith().service('secret');
     for (const count of [0, 6])
       await expect(ids.of(Array<string>(count).fill(DOCUMENT), {})).rejects.toThrow('send 1 to 5');
     const invalid = ids.of([DOCUMENT, 'E8765432!'], {});
@@ -89,70 +79,40 @@ describe('the passenger ids of order services', () => {
   });
 });
 
-it.each([undefined, OLD_RECORD])(
-  'a missing secret is only a note while the level is held: %s',
-  async (record) => {
-    const ids = clusterAt(HELD, record).service();
-    ids.start();
-    await vi.waitFor(() => expect(ids.faults()).toMatchObject([{ kind: 'passenger-secret-pending' }]));
-  },
-);
-
 describe('a cluster without a passenger key', () => {
   it('gets none from a service without a secret', async () => {
-    const { kv, service } = clusterAt(PRESENT);
+    const { kv, service } = clusterWith();
     const ids = service();
     await expect(idFrom(ids)).rejects.toThrow('services.passengerKeyFrom');
     expect(ids.faults()).toMatchObject([{ kind: 'passenger-secret-missing' }]);
     expect(kv.keys.size).toBe(0);
   });
-
-  it.each([
-    [undefined, 'configured', ''],
-    ['secret', 'generated', ''],
-    ['secret', 'configured', 'secret'],
-  ] as const)(
-    'gets the key that 0.9 can read while its level is held: %s, %s',
-    async (text, origin, secretOfOld) => {
-      const { service, stored } = clusterAt(HELD);
-      const id = await idFrom(service(text, origin));
-      const { salt } = JSON.parse(stored()) as { salt: string };
-      const key = new PassengerKey(salt, secretOfOld);
-      expect([id, stored()]).toEqual([
-        key.idOf(DOCUMENT),
-        JSON.stringify({ salt, fingerprint: key.fingerprint }),
-      ]);
-    },
-  );
 });
 
 describe('a cluster whose passenger key has no secret', () => {
   it.each([undefined, 'of a trial'])(
     'keeps its ids and reports the fault, if the secret is %s',
     async (text) => {
-      const { service, stored } = clusterAt(PRESENT, OLD_RECORD);
+      const { service, stored } = clusterWith(OLD_RECORD);
       const ids = service(text, 'sandbox');
       expect([await idFrom(ids), stored()]).toEqual([OLD_ID, OLD_RECORD]);
       expect(ids.faults()).toMatchObject([{ kind: 'passenger-secret-missing' }]);
     },
   );
 
-  it('gets the secret once its level has risen, without a request, and keeps every id', async () => {
-    const { service, stored, state } = clusterAt(HELD, OLD_RECORD);
+  it('gets the secret without a request, and keeps every id', async () => {
+    const { service, stored } = clusterWith(OLD_RECORD);
     const ids = service('secret', 'generated');
     ids.start();
-    await vi.waitFor(() => expect(ids.faults()[0]?.next).toContain('railkv level release'));
-    expect([await idFrom(ids), stored()]).toEqual([OLD_ID, OLD_RECORD]);
-    state.level = PRESENT;
-    await vi.waitFor(() => expect(ids.faults()).toEqual([]));
-    expect(stored()).not.toMatch(/the-salt|"salt"/);
+    await vi.waitFor(() => expect(stored()).not.toMatch(/the-salt|"salt"/));
+    expect([await idFrom(ids), ids.faults()]).toEqual([OLD_ID, []]);
     expect(await idFrom(service('secret'))).toBe(OLD_ID);
     for (const text of [undefined, 'another'])
       await expect(idFrom(service(text))).rejects.toMatchObject(REFUSED);
   });
 
   it('keeps selling through a process that has yet to be restarted with the secret', async () => {
-    const { service } = clusterAt(PRESENT, OLD_RECORD);
+    const { service } = clusterWith(OLD_RECORD);
     const waiting = service();
     waiting.start();
     await vi.waitFor(() => expect(waiting.faults()).toMatchObject([{ kind: 'passenger-secret-missing' }]));
@@ -162,7 +122,7 @@ describe('a cluster whose passenger key has no secret', () => {
   });
 
   it('takes one of two secrets that arrive concurrently, and the process with the other reports that', async () => {
-    const { service } = clusterAt(PRESENT, OLD_RECORD);
+    const { service } = clusterWith(OLD_RECORD);
     const both = [service('one'), service('other')];
     expect(await Promise.all(both.map((ids) => idFrom(ids)))).toEqual([OLD_ID, OLD_ID]);
     expect(both.flatMap((ids) => ids.faults())).toMatchObject([{ kind: 'passenger-key-differs' }]);

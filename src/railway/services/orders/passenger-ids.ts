@@ -2,7 +2,7 @@
  * Turns document numbers into passenger ids for all sales channels. The key has two parts: a random salt, which the first service that
  * needs it stores in the cluster, and a secret that the cluster never stores, so that a disk or a backup is not enough to test guessed numbers.
  *
- * If the cluster began its key without a secret, the first service that has one wraps the salt with it, once the cluster level allows that.
+ * If the cluster began its key without a secret, the first service that has one wraps the salt with it.
  */
 
 import type { CallOptions, RailkvClient } from '../../../client/index.js';
@@ -10,7 +10,6 @@ import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { LEVEL_OF } from '../../../proto/versions.js';
 import { PASSENGERS_MAX } from '../../../rules/orders/passenger-choices.js';
 import {
   DOCUMENT_SHAPE,
@@ -28,13 +27,12 @@ import type { Fault, HasFaults, Worker } from '../services.js';
 
 const SALT_BYTES = 32;
 const POLL_MS = 3_000;
-const LEVEL_TIMEOUT_MS = 2_000;
 
 export interface PassengerSecret {
   readonly text: string;
   /**
    * - `configured`: a setting names it.
-   * - `generated`: it lies beside the cluster's data. Release 0.9 does not look there, so it is not used while the cluster can return to 0.9.
+   * - `generated`: it lies beside the cluster's data.
    * - `sandbox`: it belongs to a trial that does not know the cluster's folder, so it must never wrap an existing key.
    */
   readonly origin: 'configured' | 'generated' | 'sandbox';
@@ -57,22 +55,13 @@ const FAULTS = {
     next: ADD_SECRET,
   },
   exposed: { kind: 'passenger-secret-missing', cause: EXPOSED, next: ADD_SECRET },
-  // This is a note, because an upgrade waits for a clean status, and the key cannot get a secret before it has ended.
-  awaitsLevel: {
-    kind: 'passenger-secret-pending',
-    cause: EXPOSED,
-    next: `finish the upgrade, and run railkv level release if the level is held: the key can get a secret from cluster level ${LEVEL_OF.passengerSecret}`,
-  },
 } as const satisfies Record<string, Fault>;
 
 export interface PassengerKeyStore {
   readonly kv: Pick<RailkvClient['kv'], 'get' | 'compareAndSet'>;
-  readonly cluster: Pick<RailkvClient['cluster'], 'describe' | 'nodeStatus'>;
 }
 
 export class PassengerIds implements HasFaults, Worker {
-  /** The cluster level never falls, so it is read only until it allows the secret. */
-  #hasLevel = false;
   /** The key never changes, so a process keeps it, even if another process wraps the record with a secret that this one lacks. */
   #key: PassengerKey | undefined;
   #fault: Fault | undefined;
@@ -139,15 +128,13 @@ export class PassengerIds implements HasFaults, Worker {
   async #load(record: Uint8Array | undefined, call: CallOptions): Promise<void> {
     const { secret } = this;
     if (record === undefined) {
-      if (secret !== undefined) this.#fault = undefined;
-      else this.#fault = (await this.#isBelowLevel()) ? FAULTS.awaitsLevel : FAULTS.notBegun;
+      this.#fault = secret === undefined ? FAULTS.notBegun : undefined;
       return;
     }
     const key = openKeyRecord(record, secret?.text ?? '');
     this.#key = key ?? this.#key;
     if (key === undefined) this.#fault = FAULTS.differs;
     else if (!lacksSecret(record)) this.#fault = undefined;
-    else if (await this.#isBelowLevel()) this.#fault = FAULTS.awaitsLevel;
     else if (secret === undefined || secret.origin === 'sandbox') this.#fault = FAULTS.exposed;
     else {
       const value = wrapKeyRecord(record, secret.text);
@@ -158,31 +145,16 @@ export class PassengerIds implements HasFaults, Worker {
   }
 
   /**
-   * Stores a new salt, unless another service was first. A cluster that can still return to 0.9 gets the key that 0.9 would have begun.
+   * Stores a new salt, unless another service was first.
    * @returns the stored record, or undefined if the key needs a secret that this process lacks
    */
   async #begin(call: CallOptions): Promise<Uint8Array | undefined> {
-    const isWithoutSecret = this.secret?.origin !== 'configured' && (await this.#isBelowLevel());
-    const secret = isWithoutSecret ? '' : this.secret?.text;
+    const secret = this.secret?.text;
     if (secret === undefined) return undefined;
     const bytes = Array.from({ length: SALT_BYTES }, () => Math.floor(this.env.random.next() * 256));
     const value = newKeyRecord(Buffer.from(bytes).toString('base64url'), secret);
     const result = await this.railkv.kv.compareAndSet(PASSENGER_KEY, { expected: null, value }, call);
     return result.swapped ? value : result.value;
-  }
-
-  /** Asks every node, because one that lags behind group 0 reports an older level. @throws RailkvError if no node responds */
-  async #isBelowLevel(): Promise<boolean> {
-    if (this.#hasLevel) return false;
-    const { cluster } = this.railkv;
-    const call = { timeoutMs: LEVEL_TIMEOUT_MS };
-    const { nodes } = await cluster.describe(call);
-    const asked = await Promise.allSettled(nodes.map(({ nodeId }) => cluster.nodeStatus(nodeId, call)));
-    const levels = asked.flatMap((each) => (each.status === 'fulfilled' ? each.value.clusterLevel : []));
-    if (levels.length === 0)
-      throw new RailkvError('SERVER_BUSY', 'no node has reported the cluster level: try again');
-    this.#hasLevel = Math.max(...levels) >= LEVEL_OF.passengerSecret;
-    return !this.#hasLevel;
   }
 }
 

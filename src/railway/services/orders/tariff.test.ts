@@ -15,9 +15,3 @@ it('the hash of the fares changes with a price or a reduction, but not with the 
   expect(statusOf('{}', 101).faresHash).not.toBe(faresHash);
   expect(statusOf('reducedFares: { child: 50% }').faresHash).not.toBe(faresHash);
 });
-
-it('a free fare is reported only if it needs no paying passenger', () => {
-  const rules = 'reducedFares: { child: 50%, infant: free }';
-  expect(statusOf(rules).freeAlone).toEqual([]);
-  expect(statusOf(`${rules}\nfreeNeedsPaying: false`).freeAlone).toEqual(['infant']);
-});

@@ -20,14 +20,12 @@ export interface Tariff {
 
 export interface TariffStatus {
   readonly faresHash: string;
-  readonly freeAlone: string[];
 }
 
-/** Returns the facts by which `railkv status` compares and judges the tariffs of the processes. */
+/** Returns the hash by which `railkv status` compares the tariffs of the processes. */
 export function tariffStatus({ fares, rules }: Tariff): TariffStatus {
   const reduced = [...rules.reducedFares];
   return {
     faresHash: contentHash(JSON.stringify([hashOfTable(fares), reduced.map(String).sort()])),
-    freeAlone: rules.freeNeedsPaying ? [] : reduced.filter(([, share]) => share === 0).map(([kind]) => kind),
   };
 }

@@ -1,5 +1,6 @@
 /** Tests which commands and responses a node allows at the cluster level that it knows. */
 import { describe, expect, it } from 'vitest';
+import { ENTRY_FORMAT_MAX, FLOOR_LEVEL, formatsOf } from '../../../proto/versions.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { CommandChecks } from './command-checks.js';
 
@@ -14,18 +15,13 @@ const writing = (format: number, isReached = true): CommandChecks =>
 describe('a leader', () => {
   it('takes no command that a replica of the previous release would apply differently', () => {
     const replica = { group: 2 } as HostedReplica;
-    const external = { reference: 'r' };
-    for (const command of [
-      { purchase: { external } },
-      { confirm: { external } },
-      { extendHold: {} },
-      { kvDeletePage: {} },
-    ]) {
-      expect(writing(22).levelBlocker(replica, command)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
-      expect(writing(22, false).levelBlocker(replica, command)).toMatchObject({ reason: 'NO_LEADER' });
-      expect(writing(23, false).levelBlocker(replica, command)).toBeUndefined();
-    }
-    expect(writing(22).levelBlocker(replica, { purchase: {} })).toBeUndefined();
+    const blocker = (checks: CommandChecks, command: object) =>
+      checks.levelBlocker(replica, command, [['a new command', ({ kvPut }) => kvPut != null]]);
+    const held = formatsOf(FLOOR_LEVEL).entry;
+    expect(blocker(writing(held), { kvPut: {} })).toMatchObject({ reason: 'VERSION_TOO_OLD' });
+    expect(blocker(writing(held, false), { kvPut: {} })).toMatchObject({ reason: 'NO_LEADER' });
+    expect(blocker(writing(ENTRY_FORMAT_MAX, false), { kvPut: {} })).toBeUndefined();
+    expect(blocker(writing(held), { purchase: {} })).toBeUndefined();
   });
 
   it.each([

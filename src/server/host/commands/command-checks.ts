@@ -8,9 +8,9 @@ import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import type { CallerRole } from '../../../proto/principal.js';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
-import { needsNewLevel } from '../../../rules/cluster/level-hold.js';
+import { type NewFeature, needsNewLevel } from '../../../rules/cluster/level-hold.js';
 import type { Capabilities } from '../../../rules/cluster/node-faults.js';
 import { salesStopped } from '../../../rules/cluster/restore-record.js';
 import { passengerIdRefusal } from '../../../rules/orders/passenger-id.js';
@@ -27,6 +27,9 @@ import { checkLostTicket } from './lost-ticket.js';
 import { PaymentChecks, type PaymentNode } from './payment-checks.js';
 import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
 import { pausing } from './waitlist-pause.js';
+
+/** The commands and fields of ticket groups that need the newest level. */
+const NEW_FEATURES: readonly NewFeature<pb.Command.$Properties>[] = [];
 
 export class CommandChecks {
   readonly payments: PaymentChecks;
@@ -119,16 +122,20 @@ export class CommandChecks {
   }
 
   /** Rejects a command that a node of the previous release would apply differently, while the level still admits such a node. */
-  levelBlocker(replica: HostedReplica, command: pb.Command.$Properties): RailkvError | undefined {
-    const feature = newFeatureOf(command);
-    if (feature === undefined || this.commandFormat(replica) >= BOOKS_ENTRY_FORMAT) return undefined;
+  levelBlocker(
+    replica: HostedReplica,
+    command: pb.Command.$Properties,
+    features = NEW_FEATURES,
+  ): RailkvError | undefined {
+    const feature = features.find(([, isUsedBy]) => isUsedBy(command))?.[0];
+    if (feature === undefined || this.commandFormat(replica) >= ENTRY_FORMAT_MAX) return undefined;
     if (!this.node.floor.isReached) return this.#placementUnknown('accept this command');
     return new RailkvError('VERSION_TOO_OLD', needsNewLevel(feature));
   }
 
   /** Returns the entry, marked if it must give no seat to a waiter. */
   pausing(replica: HostedReplica, entry: Uint8Array): Uint8Array {
-    return pausing(this.node, replica, entry);
+    return pausing(this.node.view, replica, entry);
   }
 
   /**
@@ -204,19 +211,11 @@ export class CommandChecks {
       departureDayIn(replica, run ?? {}, isFromService),
     );
     if (room === undefined || (admittedBy === room.serial && mayAdmitToRoom(role))) return undefined;
-    const sold = `this run is sold only through waiting room ${room.id}`;
-    const details = { metadata: { room: room.id } };
-    return isFromService
-      ? new RailkvError(
-          'VERSION_TOO_OLD',
-          `${sold}, which this order service does not know: upgrade it`,
-          details,
-        )
-      : new RailkvError(
-          'PAYMENT_REQUIRED',
-          `${sold}: join the room, and order at the order service`,
-          details,
-        );
+    return new RailkvError(
+      'PAYMENT_REQUIRED',
+      `this run is sold only through waiting room ${room.id}: join the room, and order at the order service`,
+      { metadata: { room: room.id } },
+    );
   }
 
   #placementUnknown(action: string): RailkvError {
@@ -262,13 +261,6 @@ export class CommandChecks {
       routes: placed === undefined ? [] : [routeToWire(placed, 0)],
     });
   }
-}
-
-/** Names the feature of the command that the previous release lacks, if there is one. */
-function newFeatureOf(command: pb.Command.$Properties): string | undefined {
-  if (command.extendHold) return 'extending a hold';
-  if (command.kvDeletePage) return 'deleting a page of keys';
-  return (command.purchase ?? command.confirm)?.external ? 'an external reference and amount' : undefined;
 }
 
 function voterAfterRemoval({ id, members, raft }: HostedReplica): string | undefined {

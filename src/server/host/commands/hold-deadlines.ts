@@ -10,7 +10,7 @@ import { canCommit } from '../replica/responding-voters.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './entry-waiter.js';
 import { appendRefusal, type SpaceView } from './space-check.js';
-import { cannotPause, pausing } from './waitlist-pause.js';
+import { pausing } from './waitlist-pause.js';
 
 /**
  * The delay before another attempt to propose an expiry entry. An attempt fails if the group cannot accept or store an entry, or if this
@@ -64,12 +64,12 @@ export class HoldDeadlines {
     const wait =
       this.node.liveness.clocks.isOwnSuspect() ||
       replica.inFlight.unapplied > 0 ||
-      cannotPause(this.node, replica) ||
       !canCommit(this.node.liveness, replica) ||
       appendRefusal(this.node, replica) !== undefined;
     const proposed =
       !wait &&
-      replica.propose(pausing(this.node, replica, replica.machine.expireEntry(wallMs)), NO_WAITER) === 'ok';
+      replica.propose(pausing(this.node.view, replica, replica.machine.expireEntry(wallMs)), NO_WAITER) ===
+        'ok';
     if (!proposed) this.#ordered.set(group, nowMs + RETRY_MS);
   }
 }

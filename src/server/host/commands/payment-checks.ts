@@ -8,7 +8,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { agencyOf, isConfined, isTrusted, sellerOf } from '../../../rules/orders/sellers.js';
-import { faresOfLine, NO_FARES } from '../../../shard/fare-record.js';
+import { faresOfLine } from '../../../shard/fare-record.js';
 import type { Sender } from '../../../store/tickets/commands/command-entry.js';
 import type { NodeView } from '../node-view.js';
 
@@ -74,7 +74,7 @@ export class PaymentChecks {
 
     if (view.revision === 0) throw this.placementUnknown('determine whether tickets require payment');
     const line = (purchase?.run ?? confirm?.order?.run)?.line ?? '';
-    const hasFares = faresOfLine(view.fares ?? NO_FARES, line) !== pb.LineFares.LINE_FARES_NONE;
+    const hasFares = faresOfLine(view.fares, line) !== pb.LineFares.LINE_FARES_NONE;
     if (!hasFares && view.sales !== 'paid') return undefined;
     const rule = hasFares ? `line ${line} has fares` : 'the sales mode is paid';
     // Without TLS every caller has the role `operator`, so one that acts for no other user counts as a buyer.

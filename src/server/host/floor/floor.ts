@@ -63,7 +63,7 @@ export class Floor {
     if (this.isReached) return undefined;
     const older = this.#olderPeers();
     if (older.length > 0)
-      return `this release cannot run beside a release before 0.9, which runs on ${older.join(', ')}: stop all nodes, and then start them all with this release`;
+      return `this release cannot run beside a release before 0.10, which runs on ${older.join(', ')}: stop all nodes, and then start them all with this release`;
     const { level, revision } = this.node.view;
     if (revision === 0) return undefined;
     return this.yieldsLeadership
@@ -79,12 +79,12 @@ export class Floor {
     this.#loggedBlocker = blocker;
   }
 
-  /** Whether this node was upgraded too early: a release before 0.9 runs the cluster, and rejects it. */
+  /** Whether this node was upgraded too early: a release before 0.10 runs the cluster, and rejects it. */
   get isShutOut(): boolean {
     return !this.isReached && this.#olderPeers().length > 0;
   }
 
-  /** Whether nodes of release 0.9 run the cluster below the floor. They can sell there and this node cannot, so they must lead. */
+  /** Whether nodes of release 0.10 run the cluster below the floor. They can sell there and this node cannot, so they must lead. */
   get yieldsLeadership(): boolean {
     const { view, liveness } = this.node;
     if (this.isReached || view.revision === 0) return false;

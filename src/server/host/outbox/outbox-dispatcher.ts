@@ -144,7 +144,7 @@ class ConsumerStream {
     if (this.#ended) return;
     let consumer = this.#consumer;
     if (consumer === undefined) {
-      // A service of a release before 0.9 would complete some tasks without doing their work.
+      // A service below the floor may complete some tasks without doing their work.
       if (level < FLOOR_LEVEL)
         throw new RailkvError(
           'VERSION_TOO_OLD',

@@ -30,8 +30,6 @@ import { ViewAge } from './view-age.js';
 const CAMPAIGN_AGAIN_MS = 250;
 const CAMPAIGNS_MAX = 20;
 const PULL_AGAIN_MS = 500;
-/** A view from a node of release 0.9 lacks the lines with fares. The leader of group 0 is asked for them at this interval. */
-const PULL_FARES_MS = 5_000;
 /** The delay before retrying to create a replica whose key range is still owned by another local replica. */
 const CREATE_AGAIN_MS = 2_000;
 
@@ -62,7 +60,6 @@ export class PlacementAgent {
   /** The rules of the sale that the local replica's last requested checkpoint has. */
   #stored: readonly unknown[] | undefined;
   readonly #age = new ViewAge();
-  #faresDueMs = 0;
   readonly #creating = new SingleFlight<GroupId, void>();
   #stopped = false;
 
@@ -103,11 +100,8 @@ export class PlacementAgent {
 
   /** Called for each heartbeat of the node that leads group 0. */
   heardLeader(revision: number, fromNode: string): void {
-    const { liveness, view, env } = this.node;
+    const { liveness, view } = this.node;
     this.#age.note(revision, liveness.sentAfterMs(fromNode), view.revision);
-    if (view.fares !== undefined || env.clock.monotonicMs() < this.#faresDueMs) return;
-    this.#faresDueMs = env.clock.monotonicMs() + PULL_FARES_MS;
-    this.#pull(0, fromNode);
   }
 
   /** Called when the local replica of group 0 closes. Its view is kept, and is updated by pulling from then on. */

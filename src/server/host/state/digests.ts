@@ -126,7 +126,7 @@ export class Digests {
     const wallMs = Math.floor(this.node.env.clock.wallMs());
     if (this.node.liveness.clocks.isOwnSuspect() || !canCommit(this.node.liveness, replica)) return false;
     const entry = replica.machine.expireEntry(wallMs, true);
-    return replica.propose(pausing(this.node, replica, entry), NO_WAITER) === 'ok';
+    return replica.propose(pausing(this.node.view, replica, entry), NO_WAITER) === 'ok';
   }
 
   #comparisonOf(replica: HostedReplica): Compared {

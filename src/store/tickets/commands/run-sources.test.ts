@@ -1,6 +1,6 @@
 /** Tests how the source of a run is stored. */
 import { expect, it } from 'vitest';
-import { formatsOf, LEVEL_OF } from '../../../proto/versions.js';
+import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { ROW_RUN, runBucket } from '../buckets.js';
 import { listRuns } from '../reads/line-reads.js';
 import { amend, publish, RUN, STOPS, T0 } from '../testing/commands.js';
@@ -25,12 +25,11 @@ it('refuses a source that is too long', () => {
   expect(planProblem(publish({ source: 's'.repeat(65) }).publish!)?.field).toBe('source');
 });
 
-it('accepts a source below its level, and stores the run without it', () => {
-  const level = LEVEL_OF.runSources - 1;
+it('accepts a source in an older format, and stores the run without it', () => {
   const [named, plain] = [{ source: 'timetable' }, {}].map((fields) => {
     const replica = new Replica();
     const command = publish(fields, { requestId: 'p' });
-    replica.apply(encodeEntry(T0, [{ command }], { format: formatsOf(level).entry }));
+    replica.apply(encodeEntry(T0, [{ command }], { format: BOOKS_ENTRY_FORMAT - 1 }));
     expect(listedAfterRestart(replica)).toEqual(['']);
     return replica.store.rowsOf(runBucket(RUN.line, RUN.train, RUN.date)).get(ROW_RUN);
   });

@@ -1,10 +1,4 @@
-/**
- * Follows "Trying an upgrade and taking it back" in docs/upgrading.md. A selling cluster of the previous release is upgraded with its
- * level held, recovered, downgraded, upgraded and released.
- */
-import { randomBytes } from 'node:crypto';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import type { RailkvClient } from '../../../../src/client/index.js';
 import { VERSIONS } from '../../../../src/proto/versions.js';
 import { freePorts, mainOf } from '../../../cluster/node-processes.js';
@@ -105,7 +99,6 @@ class Trial {
     await this.#step('release', async () => {
       this.stage.say((await cli.done('level', 'release')).trim());
       await cli.until('the level has risen', ({ level }) => level === VERSIONS.level);
-      await this.#addPassengerSecret();
     });
     for (const { id } of this.stage.cluster.nodes.nodes) {
       this.stage.say(
@@ -163,15 +156,6 @@ class Trial {
     await cli.until('the services have registered', () => this.stage.cluster.railkv.orders.available());
     await cli.done('payments', 'reconcile', '--single-copy');
     await cli.replace(lost, joining);
-  }
-
-  /** Takes the changelog's step for a cluster without a passenger secret. The section of the services is the last one of their file. */
-  async #addPassengerSecret(): Promise<void> {
-    const { nodes, services } = this.stage.cluster;
-    const { directory } = nodes.options;
-    writeFileSync(join(directory, 'passenger.secret'), randomBytes(32).toString('hex'), { mode: 0o600 });
-    appendFileSync(join(directory, 'services.yaml'), '  passengerKeyFrom: passenger.secret\n');
-    for (const each of services) await this.#restart(each, 'new');
   }
 
   async #upgrade(): Promise<void> {

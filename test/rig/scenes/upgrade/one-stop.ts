@@ -1,4 +1,4 @@
-/** The upgrades of clusters below the floor, which this build cannot join: those of 0.2 to 0.8, and one of 0.9 that holds level 30. */
+/** The upgrades of clusters below the floor, which this build cannot join: those of 0.2 to 0.9, and one of 0.10 that holds level 31. */
 import { execFileSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -78,7 +78,7 @@ async function sellAndCheck(stage: Stage, keys: KeyWriters, name: string): Promi
 /** @param isRough One node is upgraded too early, and another is dead at the start of the new build. */
 async function upgradeWithOneStop(stage: Stage, isRough: boolean): Promise<void> {
   const { nodes, services, bank, railkv } = stage.cluster;
-  const { level } = await new OperatorCli(nodes, nodes.options.dist).status();
+  const { level, levelHeld } = await new OperatorCli(nodes, nodes.options.dist).status();
   if (level >= FLOOR_LEVEL) throw new Error(`${stage.options.from} has level ${level}, and needs no stop`);
   stage.say(`3 nodes and 2 service processes of ${stage.options.from}, at level ${level}`);
   const old = await connectOld(stage);
@@ -94,7 +94,7 @@ async function upgradeWithOneStop(stage: Stage, isRough: boolean): Promise<void>
   const startMs = Date.now();
   for (const id of present) nodes.upgraded.add(id);
   await stage.cluster.startNodes(...present);
-  await untilUpgraded(stage, isRough ? FLOOR_LEVEL : VERSIONS.level);
+  await untilUpgraded(stage, isRough || levelHeld ? FLOOR_LEVEL : VERSIONS.level);
   const seconds = ((Date.now() - startMs) / 1_000).toFixed(1);
   stage.say(`every process was killed, and ${present.join(', ')} have raised the level within ${seconds} s`);
   for (const each of [bank, ...services]) {
@@ -107,6 +107,13 @@ async function upgradeWithOneStop(stage: Stage, isRough: boolean): Promise<void>
   const client = await connect({ seeds: nodes.seeds, caller: 'counter' });
   keys.kv = client.kv;
   await sellAndCheck(stage, keys, 'after');
+  if (levelHeld) {
+    const held = await stage.cluster.cli.status();
+    stage.check(`the hold has kept the cluster at level ${FLOOR_LEVEL}`, held.level === FLOOR_LEVEL);
+    await stage.done('level', 'release');
+    await untilUpgraded(stage, VERSIONS.level);
+    await sellAndCheck(stage, keys, 'released');
+  }
   if (isRough) {
     nodes.start(DEAD);
     const code = await nodes.ended(DEAD);
@@ -121,9 +128,9 @@ async function upgradeWithOneStop(stage: Stage, isRough: boolean): Promise<void>
   await settle(stage);
 }
 
-/** Unpacks the directories of three nodes of release 0.8, whose level is held at 30. */
+/** Unpacks the directories of three nodes of release 0.9, whose level is held at 31. */
 function unpackHeld(configPath: string): void {
-  const files = join(projectRoot, 'test/cluster/written-by-193552e1/files.tar.gz');
+  const files = join(projectRoot, 'test/cluster/written-by-b520e9d8/files.tar.gz');
   execFileSync('tar', ['-xzf', files, '-C', dirname(configPath), 'data']);
 }
 
@@ -155,7 +162,7 @@ const checks: Scene['checks'] = [(stage) => auditOrders(stage)];
 export const BELOW_THE_FLOOR: readonly Scene[] = [
   {
     name: 'one-stop',
-    summary: 'a cluster of --from (0.2 to 0.8) is filled and killed, and starts with this build',
+    summary: 'a cluster of --from (0.2 to 0.9) is filled and killed, and starts with this build',
     cluster: olderCluster({ days: 2 }),
     steps: [(stage) => upgradeWithOneStop(stage, false)],
     checks,
@@ -168,8 +175,15 @@ export const BELOW_THE_FLOOR: readonly Scene[] = [
     checks,
   },
   {
+    name: 'held-stop',
+    summary: 'like one-stop, but for a cluster of --from (0.10) that holds level 31',
+    cluster: olderCluster({ days: 2, made: unpackHeld }),
+    steps: [(stage) => upgradeWithOneStop(stage, false)],
+    checks,
+  },
+  {
     name: 'held-too-low',
-    summary: 'a node is upgraded in a selling cluster of --from (0.9) that holds level 30',
+    summary: 'a node is upgraded in a selling cluster of --from (0.10) that holds level 31',
     cluster: olderCluster({ days: 2, made: unpackHeld }),
     steps: [(stage) => startTooEarly(stage, 'railkv level release'), releaseAndGoOn],
     checks,

@@ -23,7 +23,7 @@ const secondsSince = (startMs: number): string => `${((Date.now() - startMs) / 1
 
 export const UPGRADE: Scene = {
   name: 'upgrade',
-  summary: 'the nodes and services of --from (0.9) are upgraded one by one during paid sales',
+  summary: 'the nodes and services of --from (0.10) are upgraded one by one during paid sales',
   cluster: olderCluster({ days: 2 }),
   steps: [
     async (stage) => new Upgrade(stage, await connectOld(stage), await stage.cluster.journeys()).play(),

@@ -57,9 +57,8 @@ export async function showStanding(view: View): Promise<Response> {
   const { context, shop } = view;
   const { room = '', wait } = view.query;
   const form = formOf(view);
-  // The script of release 0.9 ignores `data-leave`, and gets the outcome by sending its order.
   const leave = (link: string): Response | Promise<Response> =>
-    context.html(html`<div data-poll-ms="0" data-submit data-leave="${link}"></div>`.markup);
+    context.html(html`<div data-leave="${link}"></div>`.markup);
   const drafts = shop.drafts.ofForm(context, form);
   const draft = drafts.find(({ pending, waitId }) => pending && waitId === wait);
   if (wait && !draft && drafts[0]) return await leave(successorLink(view, drafts[0]));
