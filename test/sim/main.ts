@@ -49,6 +49,7 @@ interface Flags {
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
   readonly planted?: true | readonly string[];
   readonly since?: string;
+  readonly record?: true;
 }
 
 function kinds(text: string): FaultKind[] {
@@ -124,6 +125,7 @@ const program = developmentCommand('sim')
     (text) => text.split(','),
   )
   .option('--since <commit>', 'with --planted, only the bugs whose file or checker has changed since then')
+  .option('--record', 'with --planted, store the seed that finds each bug, which the next search tries first')
   .addHelpText('after', `\nFaults, by class:\n${classes}`);
 
 if (process.argv[2] === '--worker') work();
@@ -194,6 +196,7 @@ async function lookForPlanted(flags: Flags): Promise<number> {
     ...(flags.planted !== true && flags.planted !== undefined && { only: flags.planted }),
     ...(flags.first !== undefined && { firstSeed: flags.first }),
     since: flags.since,
+    record: flags.record === true,
     jobs: flags.jobs,
     write: (line) => process.stdout.write(`${line}\n`),
   });

@@ -1,12 +1,12 @@
 /**
- * Runs the same seeds and faults on the tree without any planted bug, to show that the bug caused the failure. Bugs with the same
- * stage, faults and clusters share their seeds, and the run covers as many as the slowest of them needed.
+ * Runs each seed that has found a bug on the tree without any planted bug, to show that the bug caused the failure. Bugs with the
+ * same stage, faults and clusters share their runs.
  */
 import type { PlantedBug } from './catalogue.js';
 import type { Tried } from './try-seeds.js';
 import type { Bench } from './workshop.js';
 
-/** The most seeds in one task. Long ranges are divided, so that the run does not end up waiting for a single worker. */
+/** The most seeds in one task. Long lists are divided, so that the run does not end up waiting for a single worker. */
 const SEEDS_AT_ONCE = {
   nodes: 8,
   core: 200,
@@ -24,25 +24,28 @@ const SEEDS_AT_ONCE = {
   floor: 8,
 } as const;
 
-/** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */
-export function argumentsOf(bug: PlantedBug, firstSeed: number, count: number): string[] {
-  return [bug.runs, String(firstSeed), String(count), faultsOf(bug), bug.where];
-}
+/** Returns the arguments of `try-seeds.ts` that run these seeds. */
+export const argumentsOf = (bug: PlantedBug, seeds: readonly number[]): string[] => [
+  bug.runs,
+  faultsOf(bug),
+  bug.where,
+  seeds.join(),
+];
 
 const faultsOf = ({ faults }: PlantedBug): string =>
   faults === undefined ? 'all' : faults.length === 0 ? 'none' : faults.join();
 
 /** Returns the baseline runs as tasks, which idle workers take one at a time. */
 export function baselineTasks(
-  tried: readonly { readonly bug: PlantedBug; readonly seeds: readonly number[] }[],
+  found: ReadonlyMap<PlantedBug, number>,
   sound: Bench,
   baseline: { passed: number; readonly failures: string[] },
 ): (() => Promise<void>)[] {
   const shared = new Map<string, { readonly bug: PlantedBug; readonly seeds: Set<number> }>();
-  for (const { bug, seeds } of tried) {
-    const key = argumentsOf(bug, 0, 0).join(' ');
+  for (const [bug, seed] of found) {
+    const key = argumentsOf(bug, []).join(' ');
     const known = shared.get(key) ?? { bug, seeds: new Set<number>() };
-    for (const seed of seeds) known.seeds.add(seed);
+    known.seeds.add(seed);
     shared.set(key, known);
   }
   return [...shared.values()].flatMap(({ bug, seeds }) => {
@@ -52,7 +55,7 @@ export function baselineTasks(
       ordered.slice(at * size, (at + 1) * size),
     );
     return parts.map((part) => async () => {
-      await sound.run(argumentsOf(bug, part[0] ?? 0, part.length), (text) => {
+      await sound.run(argumentsOf(bug, part), (text) => {
         const { seed, property, message } = JSON.parse(text) as Tried;
         if (property === undefined) baseline.passed += 1;
         else

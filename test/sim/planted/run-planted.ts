@@ -1,11 +1,13 @@
 /**
- * Plants each bug of the catalogue in a copy of the tree, and runs seeds until the named property finds it. The same seeds and
- * faults must pass on a copy without the bug. The first seed is not tuned to any bug.
+ * Plants each bug of the catalogue in a copy of the tree, and runs seeds until the named property finds it. The seed that found it last
+ * comes first. The seed that finds it must pass with the same faults on a copy without the bug.
  */
+
 import { loadavg } from 'node:os';
 import { argumentsOf, baselineTasks } from './baseline.js';
 import { type PlantedBug, readCatalogue, type Stage } from './catalogue.js';
 import { changedSince } from './changed.js';
+import { readLastSeeds, writeLastSeeds } from './last-seeds.js';
 import { PatchError } from './patch.js';
 import { projectRoot } from './project-root.js';
 import type { Tried } from './try-seeds.js';
@@ -16,7 +18,10 @@ export interface PlantedOptions {
   readonly only?: readonly string[];
   /** Only the bugs whose patch, file or checker has changed since this commit. */
   readonly since?: string | undefined;
+  /** Searches from this seed, and ignores the seeds that found the bugs last. */
   readonly firstSeed?: number;
+  /** Stores the seed that finds each bug, for the next search. */
+  readonly record?: boolean;
   /** How many simulation processes run in parallel. */
   readonly jobs: number;
   /** The project's root directory. Defaults to the project that contains this file. */
@@ -58,9 +63,9 @@ export const FIRST_SEED_DEFAULT = 1;
 export async function runPlanted(options: PlantedOptions): Promise<boolean> {
   const { write, only = [], firstSeed = FIRST_SEED_DEFAULT, jobs } = options;
   const { project = projectRoot() } = options;
-  const named = readCatalogue(project).filter(
-    ({ name }) => only.length === 0 || only.some((part) => name.includes(part)),
-  );
+  const catalogue = readCatalogue(project);
+  const lastSeeds = readLastSeeds(project);
+  const named = catalogue.filter(({ name }) => only.length === 0 || only.some((part) => name.includes(part)));
   if (named.length === 0) {
     write(`no planted bug has ${only.join(' or ')} in its name`);
     return false;
@@ -77,25 +82,32 @@ export async function runPlanted(options: PlantedOptions): Promise<boolean> {
       `${bugs.length} planted bugs, ${jobs} at a time; at most ${BUDGET.nodes} seeds of whole nodes, ${BUDGET.core} of cores, ${BUDGET.overload} of floods, ${BUDGET.target} of backup targets, ${BUDGET.reverts} of reverts, ${BUDGET.lasting} of lasting faults, ${BUDGET.advice} of followed advice, ${BUDGET.disasters} of disasters, ${BUDGET.interruptions} of interrupted orders, ${BUDGET.lookup} of lookups, ${BUDGET.repeats} of repeats, ${BUDGET.floor} of the floor or ${BUDGET.railway} of the railway each, from ${firstSeed} on`,
     );
     write(row('bug', 'found by', 'seeds', 'runs'));
-    const results: PlantedResult[] = [];
+    const found = new Map<PlantedBug, number>();
+    let replayed = 0;
     await allOf(
       jobs,
       bugs.map((bug) => async () => {
-        const result = await findOne(workshop, bug, firstSeed);
-        results.push(result);
+        const lastSeed = options.firstSeed === undefined ? lastSeeds.get(bug.name) : undefined;
+        const result = await findOne(workshop, bug, lastSeed, firstSeed);
         write(rowOf(result));
+        if (result.found === undefined) return;
+        const seed = result.seeds.at(-1)!;
+        found.set(bug, seed);
+        if (seed === lastSeed) replayed += 1;
+        if (options.record) writeLastSeeds(project, catalogue, lastSeeds.set(bug.name, seed));
       }),
     );
     const baseline = { passed: 0, failures: [] as string[] };
-    await allOf(jobs, baselineTasks(results, workshop.sound, baseline));
+    await allOf(jobs, baselineTasks(found, workshop.sound, baseline));
     for (const failure of baseline.failures) write(failure);
-    write(`without any bug the same seeds: ${baseline.passed} pass, ${baseline.failures.length} fail`);
-    const missed = results.filter(({ found }) => found === undefined);
+    write(
+      `without any bug the seeds that found them: ${baseline.passed} pass, ${baseline.failures.length} fail`,
+    );
     const tookS = Math.round((performance.now() - startedMs) / 1_000);
     write(
-      `${results.length - missed.length} of ${results.length} found by their property, in ${tookS} s; load of the machine ${loadavg()[0]?.toFixed(1)}`,
+      `${found.size} of ${bugs.length} found by their property, ${replayed} of them by their last seed, in ${tookS} s; load of the machine ${loadavg()[0]?.toFixed(1)}`,
     );
-    return missed.length === 0 && baseline.failures.length === 0;
+    return found.size === bugs.length && baseline.failures.length === 0;
   } finally {
     workshop.close();
   }
@@ -110,7 +122,12 @@ async function allOf(jobs: number, tasks: readonly (() => Promise<void>)[]): Pro
   await Promise.all(Array.from({ length: Math.max(1, jobs) }, worker));
 }
 
-async function findOne(workshop: Workshop, bug: PlantedBug, firstSeed: number): Promise<PlantedResult> {
+async function findOne(
+  workshop: Workshop,
+  bug: PlantedBug,
+  lastSeed: number | undefined,
+  firstSeed: number,
+): Promise<PlantedResult> {
   const others = new Map<string, string>();
   const seeds: number[] = [];
   let found: string | undefined;
@@ -118,7 +135,8 @@ async function findOne(workshop: Workshop, bug: PlantedBug, firstSeed: number): 
   try {
     const bench = workshop.plant(bug.name, bug.files);
     try {
-      await bench.run(argumentsOf(bug, firstSeed, BUDGET[bug.runs]), (line) => {
+      const args = argumentsOf(bug, lastSeed === undefined ? [] : [lastSeed]);
+      await bench.run([...args, String(firstSeed), String(BUDGET[bug.runs])], (line) => {
         const tried = JSON.parse(line) as Tried;
         seeds.push(tried.seed);
         if (tried.property === undefined) return true;

@@ -1,6 +1,7 @@
 /**
  * The child process of a workshop. It runs seeds in sequence and prints a line of JSON for each. Its arguments are the stage
- * (see catalogue.ts), the first seed, the number of seeds, the kinds of fault (`all`, or a list that may be empty), and the kind of cluster.
+ * (see catalogue.ts), the kinds of fault (`all`, `none` or a list), the kind of cluster, a list of seeds that may be empty, and
+ * the first and the number of the further seeds.
  */
 import { drawSchedule, simulateCore } from '../core/core-simulation.js';
 import { simulateFloor } from '../floor/floor.js';
@@ -15,8 +16,6 @@ import { simulateTarget } from '../target/target-simulation.js';
 
 export interface Tried {
   readonly seed: number;
-  /** Seeds run so far. */
-  readonly tries: number;
   readonly property?: string;
   readonly message?: string;
 }
@@ -24,7 +23,8 @@ export interface Tried {
 /** Many short runs find more in the same time than a few long ones. */
 const DURATION_MS = 10_000;
 
-const [stage = 'nodes', first = '1', count = '1', faults = 'all', where = 'any'] = process.argv.slice(2);
+const [stage = 'nodes', faults = 'all', where = 'any', list = '', first = '1', count = '0'] =
+  process.argv.slice(2);
 const options: SimulationOptions = {
   durationMs: DURATION_MS,
   links: where === 'links',
@@ -65,13 +65,20 @@ async function run(seed: number): Promise<{ readonly failure: Failure | undefine
   return stage === 'core' ? simulateCore(seed) : await simulate(seed, options);
 }
 
-let seed = Number(first);
-for (let tries = 0; tries < Number(count); seed += 1) {
-  if (!isThere(seed)) continue;
-  tries += 1;
+function* seeds(): Generator<number> {
+  const listed = list === '' ? [] : list.split(',').map(Number);
+  yield* listed;
+  for (let seed = Number(first), left = Number(count); left > 0; seed += 1) {
+    if (!isThere(seed)) continue;
+    left -= 1;
+    if (!listed.includes(seed)) yield seed;
+  }
+}
+
+for (const seed of seeds()) {
   const { failure } = await run(seed);
   const { property, message } = failure ?? {};
-  process.stdout.write(`${JSON.stringify({ seed, tries, property, message } satisfies TriedLine)}\n`);
+  process.stdout.write(`${JSON.stringify({ seed, property, message } satisfies TriedLine)}\n`);
 }
 process.exit(0); // work left over from a failed simulation need not finish
 

@@ -1,7 +1,7 @@
 /**
- * Makes the copies of the tree in which bugs are planted. The tree is copied and compiled once. Each bug gets its own directory,
- * which hard-links every file that its patch does not touch, so that several bugs can run in parallel. Each file compiles on its
- * own (isolatedModules). The original tree is never written.
+ * Makes the copies of the tree in which bugs are planted. The build is copied once, so that the project can change meanwhile. Each bug
+ * gets its own directory, which hard-links every file that its patch does not touch, so that several bugs can run in parallel. Only
+ * the patched files are compiled, each on its own (isolatedModules). The original tree is never written.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
@@ -16,15 +16,15 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { join } from 'node:path';
 import ts from 'typescript';
 import { applyHunks, type FilePatch, PatchError } from './patch.js';
 
 /** The script that runs in each copy of the tree. */
 const ENTRY = 'test/sim/planted/try-seeds.js';
 
-/** The simulation of interrupted orders uses a fixture of test/node, and that of lookups one of test/web. */
-const FOLDERS = ['src', 'test/sim', 'test/node', 'test/web'];
+/** The files that no simulation loads. */
+const UNUSED = /\.(d\.ts|test\.[jt]s)$|[\\/](railkv-client|bundle)$/;
 
 /** The options of tsconfig.json, adapted for compiling single files: the output is an ES module regardless of any package.json. */
 const OPTIONS: ts.CompilerOptions = {
@@ -40,16 +40,17 @@ export class Workshop {
   /** The copy without a planted bug. */
   readonly sound: Bench;
 
-  /** @param project the tree that is copied */
+  /** @param project the built tree that is copied */
   constructor(project: string) {
     this.#root = mkdtempSync(join(tmpdir(), 'railkv-planted-'));
     const copy = join(this.#root, 'sound');
-    for (const folder of FOLDERS) cpSync(join(project, folder), join(copy, folder), { recursive: true });
+    const filter = (path: string): boolean => !UNUSED.test(path);
+    for (const folder of ['src', 'dist/src', 'dist/test'])
+      cpSync(join(project, folder), join(copy, folder), { recursive: true, filter });
     cpSync(join(project, 'package.json'), join(this.#root, 'package.json'));
     for (const folder of ['node_modules', 'examples', 'docs', 'test'])
       symlinkSync(join(project, folder), join(this.#root, folder));
     this.sound = new Bench(copy);
-    for (const folder of FOLDERS) compileAll(copy, join(copy, folder));
   }
 
   /**
@@ -64,7 +65,7 @@ export class Workshop {
     });
     const root = join(this.#root, name);
     linkAll(join(this.sound.root, 'dist'), join(root, 'dist'));
-    for (const { path, text } of changed) compile(root, join(root, path), text);
+    for (const { path, text } of changed) compile(root, path, text);
     return new Bench(root);
   }
 
@@ -115,22 +116,6 @@ export class Bench {
   }
 }
 
-function compileAll(root: string, folder: string): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) compileAll(root, path);
-    else if (path.endsWith('.js')) cpSync(path, compiled(root, path));
-    else if (!/\.(d|test)\.ts$/.test(path) && path.endsWith('.ts'))
-      compile(root, path, readFileSync(path, 'utf8'));
-  }
-}
-
-function compiled(root: string, path: string): string {
-  const to = join(root, 'dist', relative(root, path));
-  mkdirSync(dirname(to), { recursive: true });
-  return to;
-}
-
 /** @throws Error with the compiler's message if the file has a syntax error */
 function compile(root: string, path: string, text: string): void {
   const { outputText, diagnostics = [] } = ts.transpileModule(text, {
@@ -141,7 +126,7 @@ function compile(root: string, path: string, text: string): void {
   const wrong = diagnostics[0];
   if (wrong !== undefined)
     throw new Error(`${path}: ${ts.flattenDiagnosticMessageText(wrong.messageText, ' ')}`);
-  const to = compiled(root, path).replace(/\.ts$/, '.js');
+  const to = join(root, 'dist', path).replace(/\.ts$/, '.js');
   rmSync(to, { force: true }); // it is a hard link, so writing to it would change every copy
   writeFileSync(to, outputText);
 }
