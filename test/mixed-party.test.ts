@@ -1,23 +1,20 @@
 /** Reads every page, e-mail and CLI table about a booking in which ANNA is refunded, BENN changes trains and CARL travels. */
+
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { FakeTerminal, runWith } from '../src/cli/testing/fakes.js';
 import type { Order } from '../src/client/index.js';
 import { orderIdOf } from '../src/railway/sales/ids.js';
 import { readTemplates } from '../src/railway/services/main/template-files.js';
 import { mailContent } from '../src/railway/services/notifications/mail-content.js';
 import { messagesOf } from '../src/railway/services/notifications/message.js';
-import { StaffSessions } from '../src/railway/web/identity/staff-sessions.js';
-import { TokenClients } from '../src/railway/web/identity/token-clients.js';
 import { shopApp } from '../src/railway/web/shop/app.js';
 import { Visitor } from '../src/railway/web/shop/testing/visitor.js';
 import { View } from '../src/railway/web/shop/view.js';
-import { staffApp } from '../src/railway/web/staff/app.js';
 import { projectRoot } from './cluster/project-root.js';
 import { ride, runOf } from './node/booking-office.js';
 import { flatFares } from './sim/order-services.js';
-import { publish } from './sim/sample-commands.js';
-import { headerIdentity, type SimGateway, simGateway } from './web/sim-gateway.js';
+import { publishLater } from './sim/sample-commands.js';
+import { clerkOf, headerIdentity, type SimGateway, simGateway } from './web/sim-gateway.js';
 
 const TEMPLATES = readTemplates(join(projectRoot, 'examples/messages'));
 const ALICE = { buyer: 'alice' };
@@ -42,59 +39,23 @@ async function mailsOf({ reference }: Order): Promise<string[]> {
 }
 
 async function cli(...args: string[]): Promise<string> {
-  const terminal = new FakeTerminal();
-  terminal.time = sim.gateway.clock.wallMs();
-  const { orders, staff: desk, messages, tickets } = sim.gateway.railkv;
-  const apis = {
-    orders: bound(orders),
-    staff: bound(desk),
-    messages: bound(messages),
-    tickets: bound(tickets),
-  };
-  const { stdout, stderr } = await runWith(args, apis, terminal);
-  return `${stdout}${stderr}`.replace(/\s+/g, ' ');
+  const { out, err } = await sim.cli(args);
+  return `${out}${err}`.replace(/\s+/g, ' ');
 }
-
-/** The fake client copies an API, which would lose the methods of its class. */
-const bound = <Api extends object>(api: Api): Api =>
-  Object.fromEntries(
-    ['get', 'list', 'order', 'orders', 'run', 'runs', 'lines', 'of', 'available', 'passengerIds'].flatMap(
-      (name) => {
-        const method: unknown = Reflect.get(api, name);
-        return typeof method === 'function' ? [[name, method.bind(api)]] : [];
-      },
-    ),
-  ) as Api;
 
 beforeAll(async () => {
   sim = await simGateway();
-  const { gateway, barcodes } = sim;
+  const { gateway } = sim;
   const { orders } = gateway.railkv;
   shop = new Visitor(shopApp(gateway, sim.sales, headerIdentity));
-  const sessions = new StaffSessions(gateway, {
-    sessionKeys: ['key'],
-    defaultBuyer: '',
-    verifyToken: (caller) => ({
-      caller,
-      role: 'operator',
-      issuedMs: 0,
-      cluster: 'test',
-      expiresMs: Infinity,
-    }),
-  });
-  const clients = new TokenClients(async () => gateway.railkv, gateway.clock);
-  staff = await new Visitor(staffApp({ gateway, sessions, clients, barcodes })).open('/');
-  await staff.press('Sign in', { token: 'clerk' });
+  staff = await clerkOf(sim);
 
   const passengers = await orders.passengerIds(['E1ANNA', 'E2BENN', 'E3CARL']);
   ({ order: old } = await orders.place({ ...ride('G1', 0, 3), passengers, ...ALICE }));
   await sim.payAtBank((await orders.pay(old.reference, ALICE)).payment);
   await shop.open(pageOf(old));
   // G5 leaves two hours later and costs less, so that the change has a refund too.
-  const later = publish(sim.cluster.time.nowMs, { ...runOf('G1'), train: 'G5' });
-  for (const stop of later.publish!.stops!)
-    Object.assign(stop, { arrivalS: stop.arrivalS! + 7_200, departureS: stop.departureS! + 7_200 });
-  await sim.cluster.execute(2, later);
+  await sim.cluster.execute(2, publishLater(sim.cluster.time.nowMs, runOf('G5'), 7_200));
   sim.services.fares = flatFares(50_000);
   await sim.sleep(65_000);
   await (await (await shop.open(pageOf(old, '/change'))).press('Find trains', { ticket: '1' })).follow('G5');

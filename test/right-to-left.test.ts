@@ -1,19 +1,17 @@
 /** Checks that every page and e-mail of a purchase isolates names that are written from right to left, and that data stays bare. */
+
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readTemplates } from '../src/railway/services/main/template-files.js';
 import { mailContent } from '../src/railway/services/notifications/mail-content.js';
 import { MESSAGE_KINDS, messagesOf } from '../src/railway/services/notifications/message.js';
-import { StaffSessions } from '../src/railway/web/identity/staff-sessions.js';
-import { TokenClients } from '../src/railway/web/identity/token-clients.js';
 import { shopApp } from '../src/railway/web/shop/app.js';
 import { Visitor } from '../src/railway/web/shop/testing/visitor.js';
-import { staffApp } from '../src/railway/web/staff/app.js';
 import { escapeAndIsolate, needsIsolation } from '../src/text/isolate.js';
 import { projectRoot } from './cluster/project-root.js';
 import { runOf } from './node/booking-office.js';
 import { publish } from './sim/sample-commands.js';
-import { headerIdentity, JOURNEY, simGateway } from './web/sim-gateway.js';
+import { clerkOf, headerIdentity, JOURNEY, simGateway } from './web/sim-gateway.js';
 
 const ISOLATES = /[\u2068\u2069]/;
 
@@ -28,7 +26,7 @@ function expectIsolated(markup: string): void {
 it('isolates Hebrew names in the shop, the staff site and e-mails, but not in forms and links', async () => {
   const sim = await simGateway();
   onTestFinished(() => sim.cluster.shutDown());
-  const { gateway, barcodes } = sim;
+  const { gateway } = sim;
   const run = { ...runOf('G1'), train: 'ח1', date: '2026-12-03' };
   const command = { ...publish(sim.cluster.time.nowMs, run), requestId: 'hebrew' };
   for (const [at, stop] of command.publish!.stops!.entries())
@@ -62,20 +60,7 @@ it('isolates Hebrew names in the shop, the staff site and e-mails, but not in fo
 
   const { order } = (await sim.sales.orders({ name: 'alice' })).orders[0]!;
   expect(JSON.stringify(order)).not.toMatch(ISOLATES);
-  const sessions = new StaffSessions(gateway, {
-    sessionKeys: ['key'],
-    defaultBuyer: '',
-    verifyToken: (caller) => ({
-      caller,
-      role: 'operator',
-      issuedMs: 0,
-      cluster: 'test',
-      expiresMs: Infinity,
-    }),
-  });
-  const clients = new TokenClients(async () => gateway.railkv, gateway.clock);
-  const staff = await new Visitor(staffApp({ gateway, sessions, clients, barcodes })).open('/');
-  await staff.press('Sign in', { token: 'clerk' });
+  const staff = await clerkOf(sim);
   const query = new URLSearchParams({ ...run, reference: order.reference, buyer: 'alice', ticket: '0' });
   for (const page of [
     'trains',

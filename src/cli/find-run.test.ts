@@ -1,7 +1,7 @@
 /** Tests how commands select a train, a date and a station, on a simulated cluster. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { runOn } from '../../test/node/simulated-cli.js';
 import type { Cluster } from '../../test/sim/cluster.js';
+import { runOn } from '../../test/sim/site/cli.js';
 import { connect } from '../../test/sim/split-world.js';
 import { trainOnSale } from '../../test/sim/train-on-sale.js';
 import { NodeClock } from '../../test/sim/virtual-clock.js';

@@ -1,21 +1,20 @@
 /** Tests the stop of sales after a recovery that has lost sales: what `status` reports, and how an operator ends it. */
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { endLosses, surveyLosses } from '../../src/client/admin/possible-losses.js';
 import type { RailkvClient, ReconcileOptions } from '../../src/client/index.js';
-import { silentLogger } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { returnedBy } from '../../src/railway/services/payments/refund-coverage.js';
 import { DAY_MS } from '../../src/rules/dates.js';
-import { connectOver } from '../sim/connect-over.js';
+import { dial } from '../sim/connect-over.js';
 import { OPERATOR } from '../sim/operators.js';
 import { OrderServices } from '../sim/order-services.js';
 import { apply, planned } from '../sim/recover.js';
-import { ServicesTransport } from '../sim/services-transport.js';
+import { runOn } from '../sim/site/cli.js';
 import { at, connect, runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { lose } from './answered-sales.js';
-import { runOn } from './simulated-cli.js';
 
 const FARE = 55_300;
 const buyer = (id: string) => ({ id, role: 'buyer' }) as const;
@@ -248,7 +247,7 @@ it('ending a loss includes the child of a later split, but no loss that the surv
   await expect(order('early', 'G5')).rejects.toMatchObject(STOPPED);
   const timing = {
     now: () => 0,
-    pause: (ms: number) => new Promise<void>((resolve) => shop.clock.after(ms, resolve)),
+    pause: (ms: number) => shop.clock.sleep(ms),
   };
   const ofLine = { ...survey, losses: survey.losses.filter((loss) => loss.group === group) };
   expect(await shop.finish(endLosses(shop.railkv, ofLine, true, timing))).toEqual([]);
@@ -258,10 +257,7 @@ it('ending a loss includes the child of a later split, but no loss that the surv
 
 it('the CLI reports a recovery or a restore that the payment service has not reconciled', async () => {
   const { cluster, shop } = await recovered();
-  const env = { clock: shop.clock, random: cluster.random.fork(), log: silentLogger };
-  const options = { seeds: cluster.live().map(({ address }) => address), caller: OPERATOR.id };
-  const transport = new ServicesTransport(cluster, OPERATOR, () => shop);
-  const { payments } = await cluster.finish(connectOver(transport, env, options));
+  const { payments } = await cluster.finish(dial(cluster, OPERATOR.id, { services: () => shop }));
   const alter = (client: RailkvClient): void => void Object.assign(client, { payments });
   const dry = await runOn(cluster, 'payments reconcile --dry-run', { alter });
   expect(dry.err).toContain('next: apply the repairs');

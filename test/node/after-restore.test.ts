@@ -13,10 +13,10 @@ import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider
 import { OPERATOR } from '../../src/railway/services/payments/testing/restorable-shop.js';
 import { isHeldByRestore } from '../../src/railway/timetable/follow/restore-hold.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
+import { runOn } from '../sim/site/cli.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { NodeClock } from '../sim/virtual-clock.js';
-import { runOn } from './simulated-cli.js';
 import { restoreFiles, saveFiles } from './snapshot-files.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
@@ -130,7 +130,7 @@ it.each([true, false])(
     const env = { clock, random: cluster.random.fork(), log: silentLogger };
     const clusters = { own: clusterId, formerly: [clusterId] }; // all simulated clusters have one id
     const erasures = new PendingErasures(railkv, clusters, env);
-    const pause = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve));
+    const pause = (ms: number) => clock.sleep(ms);
     const afterRestore = {
       erasures,
       liftSalesStop: (reason: string) => liftSalesStop(railkv, reason, pause),

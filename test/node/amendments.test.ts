@@ -32,8 +32,7 @@ const reasonOf = (call: Promise<unknown>): Promise<string> =>
   );
 const buy = (passenger: string) =>
   shop.railkv.tickets.buy({ ...JOURNEY, train: RUN.train, class: 'second', passengers: [passenger] });
-const wait = (ms: number): Promise<void> =>
-  cluster.finish(new Promise((resolve) => shop.clock.after(ms, resolve)));
+const wait = (ms: number): Promise<void> => cluster.finish(shop.clock.sleep(ms));
 
 async function adjusted(): Promise<RunDetail> {
   for (;;) {

@@ -1,28 +1,18 @@
 /** The simulated cluster, the order services and the archive folder that the tests of archiving use. */
+
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
-// Import these up front, because simulated time would keep advancing while the CLI loaded them on demand.
-import '../../src/cli/commands/archive/archive.js';
-import '../../src/cli/commands/archive/archived-order.js';
-import '../../src/cli/commands/archive/archived-report.js';
-import '../../src/cli/commands/order.js';
-import '../../src/cli/commands/run/run.js';
-import '../../src/cli/commands/seats.js';
-import '../../src/cli/commands/staff/passengers.js';
-import '../../src/cli/commands/staff/report.js';
-import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
-import { silentLogger } from '../../src/env/env.js';
 import type { ArchiveWriter } from '../../src/ops/backup/archive-files.js';
 import { type ArchiveClient, archiveRuns, departedRuns } from '../../src/ops/backup/archiver.js';
 import { addDays, DAY_MS } from '../../src/rules/dates.js';
-import { SimClientTransport } from '../sim/client-transport.js';
 import { Cluster } from '../sim/cluster.js';
-import { connectOver } from '../sim/connect-over.js';
+import { dial, processEnv } from '../sim/connect-over.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { LINE, lineEntry } from '../sim/sample-commands.js';
+import { runOn } from '../sim/site/cli.js';
 import { EPOCH_MS, NodeClock } from '../sim/virtual-clock.js';
 
 export const KEEP_DAYS = 35;
@@ -41,9 +31,7 @@ export async function start(): Promise<void> {
   cluster = await Cluster.start({ seed: 1, nodes: 1, ackQuorum: 1 });
   [group = 0] = await cluster.registerLines([lineEntry()]);
   clock = new NodeClock(cluster.time);
-  const env = { clock, random: cluster.random.fork(), log: silentLogger };
-  const options = { seeds: [cluster.node('n1').address], caller: 'orders' };
-  railkv = await cluster.finish(connectOver(new SimClientTransport(cluster), env, options));
+  railkv = await cluster.finish(dial(cluster, 'orders', { env: processEnv(cluster, clock) }));
   shop = await OrderServices.start(cluster, undefined, () => railkv);
 }
 
@@ -123,10 +111,9 @@ export function clientWith(replaced: Partial<ArchiveClient['tickets']> = {}) {
   };
 }
 
-export function command(...args: string[]) {
-  const terminal = new FakeTerminal();
-  terminal.time = clock.wallMs();
-  return finish(runWith(args, clientWith(), terminal));
+export async function command(...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
+  const { code, out, err } = await runOn(cluster, args, { clock, client: railkv, caller: 'tester' });
+  return { code, stdout: out, stderr: err };
 }
 
 export const files = (): string[] =>

@@ -1,9 +1,9 @@
 /** Tests that the points of a continuous backup record whether their cluster uses TLS. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { silentLogger } from '../../src/env/env.js';
 import { readContents } from '../../src/ops/backup/continuous/backup-contents.js';
 import { snapshotOfPoint } from '../../src/ops/backup/continuous/point-snapshot.js';
 import { choosePoint } from '../../src/ops/backup/continuous/restore-point.js';
@@ -11,11 +11,9 @@ import { Shipper } from '../../src/ops/backup/continuous/shipper.js';
 import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testing/memory-target.js';
 import { readManifest } from '../../src/ops/backup/manifest.js';
 import { DAY_MS } from '../../src/rules/dates.js';
-import { connectOver } from '../sim/connect-over.js';
-import { ServicesTransport } from '../sim/services-transport.js';
-import { NodeClock } from '../sim/virtual-clock.js';
+import { dial, processEnv } from '../sim/connect-over.js';
+import { JOB } from '../sim/recover.js';
 import { simGateway } from '../web/sim-gateway.js';
-import { JOB } from './snapshot-files.js';
 
 it('saves a base when the cluster begins or ceases to use TLS, so that new points record that', async () => {
   const work = mkdtempSync(join(tmpdir(), 'railkv-backup-'));
@@ -25,11 +23,8 @@ it('saves a base when the cluster begins or ceases to use TLS, so that new point
     cluster.shutDown();
     rmSync(work, { recursive: true });
   });
-  const transport = new ServicesTransport(cluster, { id: 'backup', role: 'operator' }, () => services);
-  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
-  const client = await cluster.finish(
-    connectOver(transport, env, { seeds: [cluster.nodes[0]!.address], caller: 'backup' }),
-  );
+  const env = processEnv(cluster);
+  const client = await cluster.finish(dial(cluster, 'backup', { env, services: () => services }));
   const store = seededStore(new MemoryTarget(), 'tickets', cluster.random.fork());
   for (const usesTls of [false, true, false]) {
     const stop = new AbortController();

@@ -1,12 +1,10 @@
 /** Itineraries, ticket changes and the waitlist through the CLI and the HTTP API, with the real services on a simulated cluster. */
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runCli } from '../../src/cli/program.js';
-import { FakeTerminal } from '../../src/cli/testing/fakes.js';
 import { offerIdOf } from '../../src/railway/sales/ids.js';
 import { apiApp } from '../../src/railway/web/api/app.js';
 import type { Json } from '../../src/railway/web/api/resources.js';
-import { publish } from '../sim/sample-commands.js';
+import { publishLater } from '../sim/sample-commands.js';
 import { checkedBody } from '../web/openapi-check.js';
 import { FARE, headerIdentity, type SimGateway, simGateway } from '../web/sim-gateway.js';
 import { ride, runOf, type Train } from './booking-office.js';
@@ -15,12 +13,7 @@ let sim: SimGateway;
 /** Adds G5, which has five seats and follows G1 and G3 by two hours. */
 beforeEach(async () => {
   sim = await simGateway();
-  const command = publish(sim.cluster.time.nowMs, runOf('G5'), 1);
-  for (const stop of command.publish!.stops!) {
-    stop.arrivalS! += 7_200;
-    stop.departureS! += 7_200;
-  }
-  await sim.cluster.execute(2, command);
+  await sim.cluster.execute(2, publishLater(sim.cluster.time.nowMs, runOf('G5'), 7_200, 1));
 });
 afterEach(() => sim.cluster.shutDown());
 
@@ -131,11 +124,8 @@ describe('the CLI', () => {
       if (init?.method === 'POST') await sim.payAtBank(String(url));
       return Response.json({ state: 'open', order: '' });
     });
-    const terminal = new FakeTerminal();
-    const connect = async () => ({ ...sim.gateway.railkv, close: async () => {} });
-    const host = { terminal, connect, defaultCaller: () => 'gateway', version: '0', main: '' };
-    const code = await runCli([...line.split(' '), '--buyer', 'alice'], host);
-    return `${terminal.stdout}${terminal.stderr}exit ${code}`;
+    const { out, err, code } = await sim.cli([...line.split(' '), '--buyer', 'alice']);
+    return `${out}${err}exit ${code}`;
   }
 
   it('buys an itinerary, and shows all legs for the reference of either', async () => {

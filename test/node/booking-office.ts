@@ -9,15 +9,13 @@ import type {
   RunKey,
   Trip,
 } from '../../src/client/index.js';
-import { silentLogger } from '../../src/env/env.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { Cluster } from '../sim/cluster.js';
-import { connectOver } from '../sim/connect-over.js';
+import { dial, processEnv } from '../sim/connect-over.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
-import { lineEntry, publish } from '../sim/sample-commands.js';
-import { ServicesTransport } from '../sim/services-transport.js';
+import { lineEntry, publishLater } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 
 const STATIONS = ['VNP', 'JNK', 'NKH', 'AOH'];
@@ -53,20 +51,18 @@ export const statesOf = ({ booking }: PlacedOrder): string[] =>
 
 export function buyerOf(services: OrderServices, caller: Caller = ALICE): Promise<RailkvClient> {
   const { cluster, clock } = services;
-  const env = { clock, random: cluster.random.fork(), log: silentLogger };
-  const options = { seeds: cluster.nodes.map(({ address }) => address), caller: caller.id };
-  return connectOver(new ServicesTransport(cluster, caller, () => services), env, options);
+  return dial(cluster, caller.id, {
+    env: processEnv(cluster, clock),
+    role: caller.role,
+    services: () => services,
+  });
 }
 
 async function withTrains(): Promise<Cluster> {
   const cluster = await Cluster.start({ seed: 1 });
   const groups = await cluster.registerLines([lineEntry(), lineEntry('coast')]);
   for (const [train, minutes] of Object.entries(FOLLOWS)) {
-    const command = publish(cluster.time.nowMs, runOf(train as Train), 1);
-    for (const stop of command.publish!.stops!) {
-      stop.arrivalS! += 60 * minutes;
-      stop.departureS! += 60 * minutes;
-    }
+    const command = publishLater(cluster.time.nowMs, runOf(train as Train), 60 * minutes, 1);
     await cluster.execute(groups[train.startsWith('G') ? 0 : 1]!, command);
   }
   return cluster;
@@ -120,7 +116,7 @@ export class BookingOffice {
   }
 
   pass(ms: number): Promise<void> {
-    return new Promise((resolve) => this.services.clock.after(ms, resolve));
+    return this.services.clock.sleep(ms);
   }
 
   /** Pays for an order, and returns it as it is then. */

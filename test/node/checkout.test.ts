@@ -29,8 +29,7 @@ const begin = (at = shop): Promise<pb.PaymentWay.$Properties> =>
   done(at.payments.begin(ALICE, { reference }));
 const listed = async (): Promise<number | undefined> =>
   (await done(shop.orders.list(ALICE, {}, shop.byMs))).orders?.length;
-const sleep = (ms: number): Promise<void> =>
-  done(new Promise<void>((resolve) => shop.clock.after(ms, resolve)));
+const sleep = (ms: number): Promise<void> => done(shop.clock.sleep(ms));
 
 /** Records the calls of `shop` to the store and the provider from now on. */
 function recordSteps(): string[] {

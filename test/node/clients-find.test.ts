@@ -2,16 +2,15 @@
  * Tests clients that were idle while every node that they knew was replaced. They find the cluster through the SDK's refresh or,
  * if that was too slow, through a DNS name that resolves to the live nodes.
  */
+
 import { afterEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
-import { silentLogger } from '../../src/env/env.js';
 import { changeGroup } from '../sim/change-group.js';
-import { CLUSTER_NAME, SimClientTransport } from '../sim/client-transport.js';
+import { CLUSTER_NAME } from '../sim/client-transport.js';
 import type { Cluster } from '../sim/cluster.js';
-import { connectOver } from '../sim/connect-over.js';
+import { dial } from '../sim/connect-over.js';
 import { ask } from '../sim/operators.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
-import { NodeClock } from '../sim/virtual-clock.js';
 
 let cluster: Cluster;
 let client: RailkvClient;
@@ -26,10 +25,8 @@ afterEach(async () => {
 /** Starts three nodes, and a client that has made a purchase and so knows the nodes and the route. */
 async function start(seed: number, name: readonly string[]): Promise<void> {
   ({ cluster, group } = await onSale({ seed, nodes: 3 }));
-  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
   const seeds = [...cluster.nodes.map(({ address }) => address), ...name];
-  const connecting = connectOver(new SimClientTransport(cluster), env, { seeds, caller: 'kiosk' });
-  client = await cluster.finish(connecting);
+  client = await cluster.finish(dial(cluster, 'kiosk', { seeds }));
   await cluster.finish(buy());
 }
 

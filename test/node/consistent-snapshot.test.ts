@@ -1,4 +1,5 @@
 /** Tests that `snapshot save` takes all groups at one cut, and what it does if it cannot. */
+
 import { readdirSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { isSnapshotFile } from '../../src/ops/backup/manifest.js';
@@ -8,10 +9,11 @@ import { trainKey } from '../../src/proto/keys.js';
 import { findOrphans } from '../../src/railway/services/payments/orphans.js';
 import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
 import { changeGroup } from '../sim/change-group.js';
+import { JOB } from '../sim/recover.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { type Sale, World } from './linked-sale.js';
-import { JOB, restoreFiles, saveFiles } from './snapshot-files.js';
+import { restoreFiles, saveFiles } from './snapshot-files.js';
 
 it('twenty snapshots during linked sales and splits have no orphan', async () => {
   const world = await World.open(...RIGS.find(([name]) => name === 'sandbox')!);

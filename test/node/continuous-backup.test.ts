@@ -1,4 +1,5 @@
 /** The backup process, its retention and the choice of a point, on a simulated cluster with a target in memory. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,8 +24,7 @@ import { LogGap, LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
 import { DAY_MS } from '../../src/rules/dates.js';
 import { BackgroundPace } from '../../src/server/host/state/background-pace.js';
-import { connectOver } from '../sim/connect-over.js';
-import { ServicesTransport } from '../sim/services-transport.js';
+import { dial } from '../sim/connect-over.js';
 import { runOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';
 import { type SimGateway, simGateway } from '../web/sim-gateway.js';
@@ -65,12 +65,8 @@ beforeEach(async () => {
   sim = await simGateway();
   const { cluster, services } = sim;
   clock = new NodeClock(cluster.time);
-  const transport = new ServicesTransport(cluster, { id: 'backup', role: 'operator' }, () => services);
-  // Only the process skips days, because the nodes refuse the commands of a client whose clock is far ahead.
-  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
-  client = await cluster.finish(
-    connectOver(transport, env, { seeds: [cluster.nodes[0]!.address], caller: 'backup' }),
-  );
+  // The client has its own clock, because the nodes refuse the commands of a client that has skipped days with the process.
+  client = await cluster.finish(dial(cluster, 'backup', { services: () => services }));
   target = new MemoryTarget();
   store = seededStore(target, 'tickets', cluster.random.fork());
   running = start();

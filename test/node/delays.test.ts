@@ -19,8 +19,7 @@ afterEach(() => cluster.shutDown());
 
 const read = () => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));
 const offers = async () => (await cluster.finish(shop.railkv.tickets.search(JOURNEY))).offers;
-const wait = (ms: number): Promise<void> =>
-  cluster.finish(new Promise((resolve) => shop.clock.after(ms, resolve)));
+const wait = (ms: number): Promise<void> => cluster.finish(shop.clock.sleep(ms));
 const buy = (passenger: string) =>
   cluster.finish(
     shop.railkv.tickets.buy({ ...JOURNEY, train: RUN.train, class: 'second', passengers: [passenger] }),

@@ -7,9 +7,9 @@ import type { pb } from '../../src/proto/index.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
+import { runOn } from '../sim/site/cli.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
-import { runOn } from './simulated-cli.js';
 
 /** The disks of these tests are all small enough for the smallest write buffer, so they have the same thresholds. */
 const SCALE = 1 / 64;

@@ -160,7 +160,7 @@ it.each(['stays away', 'is back at once'])(
       leader.kill();
       hasEnded = true;
       if (then === 'is back at once') void leader.start();
-      await new Promise<void>((resolve) => behind.clock.after(200, resolve));
+      await behind.clock.sleep(200);
     };
     const believed = new Set<string | undefined>();
     await cluster.until(() => hasEnded && !installs.isInstalling(group), 'it is in place');

@@ -52,7 +52,7 @@ function repeat(work: (turn: number) => Promise<unknown>): () => Promise<void> {
   const loop = async (): Promise<void> => {
     for (let turn = 0; !stopped; turn += 1) {
       await work(turn);
-      await new Promise<void>((resume) => cluster.time.at(cluster.time.nowMs + 10, resume));
+      await cluster.time.sleep(10);
     }
   };
   const ended = loop();

@@ -1,12 +1,11 @@
 /** Tests `railkv leaders` on a simulated cluster, whose nodes n1, n2 and n3 are in the zones a, b and c. */
+
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { runCli } from '../../src/cli/program.js';
-import { FakeTerminal } from '../../src/cli/testing/fakes.js';
 import { trainKey } from '../../src/proto/keys.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
-import { connect } from '../sim/split-world.js';
+import { runOn } from '../sim/site/cli.js';
 
 let cluster: Cluster;
 
@@ -17,17 +16,8 @@ beforeEach(async () => {
 afterEach(() => cluster.shutDown());
 
 async function railkv(line: string): Promise<string> {
-  const terminal = new FakeTerminal();
-  const client = await connect(cluster, 'operator');
-  const host = {
-    terminal,
-    connect: async () => client,
-    defaultCaller: () => 'operator',
-    version: '0',
-    main: '',
-  };
-  await cluster.finish(runCli(line.split(' '), host));
-  return terminal.stdout + terminal.stderr;
+  const { out, err } = await runOn(cluster, line, { caller: 'operator' });
+  return out + err;
 }
 
 /** @param nodes The leaders of the groups 0, 1 and so on. */

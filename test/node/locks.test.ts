@@ -9,7 +9,7 @@ import { LockKey } from '../../src/client/kv/lock-key.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
-import { crash } from '../sim/crashing-client.js';
+import { crash } from '../sim/connect-over.js';
 import { connect } from '../sim/split-world.js';
 import { TimeDriver } from '../sim/time-driver.js';
 import { until } from '../until.js';

@@ -133,7 +133,7 @@ it('C2: a commit between the passes repeats the cut with a pause', async () => {
   const replica = cluster.node('n1').replica(group)!;
   let committed = 0;
   interceptMarks(async (_, isFirstPass, send) => {
-    if (!isFirstPass) await new Promise<void>((resolve) => cluster.time.at(cluster.time.nowMs + 50, resolve));
+    if (!isFirstPass) await cluster.time.sleep(50);
     committed = replica.raft.commit;
     return send();
   });
@@ -214,7 +214,7 @@ it("an exact point has every paid order in its buyer's list, although the plain 
   };
   const buying = buy();
   interceptMarks(async (node, isFirstPass, send) => {
-    if (isFirstPass && node === 'n1') await new Promise<void>((resolve) => services.clock.after(60, resolve));
+    if (isFirstPass && node === 'n1') await services.clock.sleep(60);
     return send();
   });
   expect((await round()).point).toBe('exact');

@@ -9,11 +9,11 @@ import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { apply, planned } from '../sim/recover.js';
 import { lineEntry, purchase } from '../sim/sample-commands.js';
+import { runOn } from '../sim/site/cli.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
 import { lose } from './answered-sales.js';
-import { runOn } from './simulated-cli.js';
 import { restoreFiles, saveFiles } from './snapshot-files.js';
 
 const offer = { run: runOf('G1'), from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };

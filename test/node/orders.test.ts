@@ -139,7 +139,7 @@ describe('an order', () => {
     await done(shop.railkv.ledger.paid(reference, paid, { buyer: 'alice' }));
     await done(shop.refund(reference, (await done(shop.quote(reference, ['ann']))).back ?? 0, ['ann']));
     await done(shop.place('k2', { holdMs: 1_000 }));
-    await done(new Promise<void>((resolve) => shop.clock.after(5_000, resolve)));
+    await done(shop.clock.sleep(5_000));
     expect(['held', 'sold', 'expired', 'refunded'].map(counted)).toEqual([2, 1, 1, 0]);
     const traffic = await done(
       Promise.all(

@@ -9,9 +9,9 @@ import { KEYS, type Method, SALES_CALLS } from '../../src/proto/services.js';
 import { statusFromFailure } from '../../src/proto/status-details.js';
 import type { ClusterOptions } from '../sim/cluster.js';
 import { notAfter, purchase, RUN } from '../sim/sample-commands.js';
+import { runOn } from '../sim/site/cli.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
-import { runOn } from './simulated-cli.js';
 
 const MINUTE = 60_000;
 const run = runOf('G1');

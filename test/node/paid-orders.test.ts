@@ -57,7 +57,7 @@ async function close(): Promise<void> {
   bank.close();
 }
 
-const pass = (ms: number): Promise<void> => new Promise((resolve) => clock.after(ms, resolve));
+const pass = (ms: number): Promise<void> => clock.sleep(ms);
 
 /** One order going through a scenario, together with the payment service that processes it. */
 class Passage {

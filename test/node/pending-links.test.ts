@@ -1,8 +1,8 @@
 /** Tests that an operator sees a link whose second group has been unreachable for long. */
+
 import { expect, it, onTestFinished } from 'vitest';
-import { runCli } from '../../src/cli/program.js';
-import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
+import { runOn } from '../sim/site/cli.js';
 import { MINUTE_MS, World } from './linked-sale.js';
 
 it('railkv status and railkv payments report an old pending link', async () => {
@@ -16,14 +16,8 @@ it('railkv status and railkv payments report an old pending link', async () => {
   await cluster.finish(bank.pay(payment, 'good'));
   await cluster.run(20 * MINUTE_MS);
   const output = async (command: string): Promise<string> => {
-    // Load the command first, because virtual time does not wait for an import.
-    await runWith([command, '--help']);
-    const terminal = Object.assign(new FakeTerminal(), { time: clock.wallMs() });
-    const connect = async () => ({ ...store, close: async () => {} });
-    await cluster.finish(
-      runCli([command], { terminal, connect, defaultCaller: () => 'tester', version: 'test', main: '' }),
-    );
-    return terminal.stdout + terminal.stderr;
+    const { out, err } = await runOn(cluster, command, { clock, client: store });
+    return out + err;
   };
   expect(await output('payments')).toMatch(/\d\dm .*CNY 300.00 +link to settle +a\/G0\//);
   expect(await output('status')).toMatch(/links of 2 orders are still pending, the oldest for \d\dm/);

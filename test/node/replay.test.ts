@@ -1,4 +1,5 @@
 /** Replays the logs of a simulated cluster on a base, and compares the result with the live groups. */
+
 import { beforeAll, expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
@@ -14,11 +15,11 @@ import { savedPassengersKey } from '../../src/railway/services/orders/saved-pass
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';
+import { JOB, streamOf } from '../sim/recover.js';
 import { publish } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { NodeClock } from '../sim/virtual-clock.js';
-import { JOB, streamOf } from './snapshot-files.js';
 
 const discard: GroupWriter = (group, chunks, seen) => encodeGroupFile(group, chunks, async () => {}, seen);
 const RUN: RunKey = { line: 'jinghu', train: 'G1', date: '2026-12-02' };

@@ -6,13 +6,7 @@ import { plainKey } from '../../src/proto/keys.js';
 import { replicaId } from '../../src/raft/ids.js';
 import { restoreKey } from '../../src/rules/cluster/restore-record.js';
 import { unadoptedRequestOf } from '../../src/server/host/replica/host-row.js';
-import {
-  groupsOfRows,
-  planRestore,
-  restoreReplica,
-  takePlacementRows,
-} from '../../src/server/recovery/restore.js';
-import { NodeStore } from '../../src/store/node-store.js';
+import { groupsOfRows, planRestore, takePlacementRows } from '../../src/server/recovery/restore.js';
 import {
   checkedChunks,
   decodeFrames,
@@ -20,11 +14,10 @@ import {
   SNAPSHOT_FILE_MARK,
 } from '../../src/store/snapshot/snapshot-file.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';
-import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
 import { readFeed } from '../sim/read-feed.js';
-import { resumeSales } from '../sim/recover.js';
+import { fillDisk, resumeSales } from '../sim/recover.js';
 import { lineEntry, purchase, RUN } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -95,21 +88,8 @@ async function restore(files: ReadonlyMap<number, Buffer>): Promise<{ next: Clus
   expect(plan.recoveryEpoch).toBe(1);
   // Empty the plan's list of groups to show that it is not searched for each replica, which would take quadratic time.
   const unlisted = { ...plan, groups: [] };
-  for (const node of next.nodes) {
-    const identity = { cluster: node.config.clusterId, node: node.id };
-    const fill = async (): Promise<void> => {
-      await NodeStore.create(node.store.disk, identity, next.storeLimits);
-      const store = await NodeStore.open(node.store.disk, {
-        ...identity,
-        env: testEnv(),
-        limits: next.storeLimits,
-      });
-      for (const meta of metas)
-        await restoreReplica(store, unlisted, meta, () => decodeFrames('', pieces(files.get(meta.group)!)));
-      await store.close();
-    };
-    await next.finish(fill());
-  }
+  const chunks = (group: number) => decodeFrames('', pieces(files.get(group)!));
+  for (const node of next.nodes) await next.finish(fillDisk(next, node, unlisted, metas, chunks));
   for (const node of next.nodes) await next.finish(node.start());
   for (const group of files.keys()) await next.waitForLeader(group);
   return { next, metas };

@@ -44,7 +44,7 @@ class Scene {
   /** Each call to the store takes a few milliseconds before and after it takes effect. */
   #service(clock: NodeClock, seed: number): Rooms {
     const random = new SeededRandom(seed);
-    const pause = () => new Promise<void>((resolve) => clock.after(1 + 4 * random.next(), resolve));
+    const pause = () => clock.sleep(1 + 4 * random.next());
     const remote =
       <Given extends unknown[], Result>(call: (...given: Given) => Promise<Result>) =>
       async (...given: Given): Promise<Result> => {
@@ -134,7 +134,7 @@ class Scene {
     end: () => unknown = () => {},
   ): Promise<void> {
     for (let second = 0; second < seconds; second += 1) {
-      const call = () => new Promise<void>((resolve) => this.clocks[1].after(ms, resolve)).then(end);
+      const call = () => this.clocks[1].sleep(ms).then(end);
       for (let at = 0; at < 10; at += 1) this.b[kind](`load${second}-${at}`, call).catch(() => {});
       await this.run(1_000);
     }

@@ -8,10 +8,10 @@ import { VERSIONS } from '../../src/proto/versions.js';
 import { daysBetween } from '../../src/rules/dates.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
-import { publish } from '../sim/sample-commands.js';
+import { publishLater } from '../sim/sample-commands.js';
+import { runOn } from '../sim/site/cli.js';
 import { runOf } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
-import { runOn } from './simulated-cli.js';
 
 const CREATE = 'room create spring --date 2026-12-02';
 const caller = { id: 'ann', role: 'buyer' } as const;
@@ -43,11 +43,10 @@ const notes = async () =>
 /** Publishes a run of an earlier service date that leaves at the same time as G1, on 2026-12-02. */
 async function publishRun(train: string, date: string) {
   const run = { ...runOf('G1'), train, date };
-  const command = publish(cluster.time.nowMs, run);
-  const laterS = daysBetween(date, '2026-12-02') * 86_400;
-  for (const stop of command.publish!.stops!)
-    Object.assign(stop, { arrivalS: stop.arrivalS! + laterS, departureS: stop.departureS! + laterS });
-  await cluster.execute(group, command);
+  await cluster.execute(
+    group,
+    publishLater(cluster.time.nowMs, run, daysBetween(date, '2026-12-02') * 86_400),
+  );
   await cluster.run(1_000);
   return run;
 }

@@ -15,9 +15,9 @@ import { DAY_MS } from '../../src/rules/dates.js';
 import { dayStartMs } from '../../src/rules/zone-offsets.js';
 import { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
+import { runOn, type Setup } from '../sim/site/cli.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
-import { runOn, type Setup } from './simulated-cli.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
 const TRAIN = '--train G1 --date 2026-12-02';

@@ -8,10 +8,10 @@ import { changeGroup } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { readFeed } from '../sim/read-feed.js';
+import { runOn } from '../sim/site/cli.js';
 import { connect } from '../sim/split-world.js';
 import { CLASS, DATES, planOf, stationOf } from '../sim/workload/timetable.js';
 import { reasonOf } from '../sim/workload/until-done.js';
-import { runOn } from './simulated-cli.js';
 
 let cluster: Cluster;
 let client: RailkvClient;

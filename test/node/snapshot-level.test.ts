@@ -1,12 +1,14 @@
 /** Tests that a snapshot is refused by every version whose nodes could not run the restored cluster, and by no other. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
+import { JOB } from '../sim/recover.js';
 import { connect } from '../sim/split-world.js';
-import { JOB, saveFiles } from './snapshot-files.js';
+import { saveFiles } from './snapshot-files.js';
 
 async function savedAt(level: number): Promise<string> {
   const cluster = await Cluster.start({ seed: 1, versions: { ...VERSIONS, level } });

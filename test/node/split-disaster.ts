@@ -10,8 +10,8 @@ import { replicaId } from '../../src/raft/ids.js';
 import { encodeConfChange } from '../../src/server/host/replica/raft-codec.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
+import { runOn, type Setup } from '../sim/site/cli.js';
 import { at, connect, onSale, runOf } from '../sim/split-world.js';
-import { runOn, type Setup } from './simulated-cli.js';
 
 export class SplitDisaster {
   readonly file = join(mkdtempSync(join(tmpdir(), 'plan-')), 'plan.json');

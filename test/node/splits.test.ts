@@ -139,7 +139,7 @@ describe('a split', () => {
       const counts = new Set<number>();
       while (splitting) {
         counts.add(await count());
-        await new Promise<void>((resume) => cluster.time.at(cluster.time.nowMs + 10, resume));
+        await cluster.time.sleep(10);
       }
       return [...counts];
     };

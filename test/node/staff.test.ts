@@ -1,10 +1,10 @@
 /** Tests passenger lists, reports, barcodes and ticket checks on three whole nodes, through the CLI, the SDK and the order service. */
+
 import { createPrivateKey } from 'node:crypto';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { FakeTerminal, type Ran, runWith } from '../../src/cli/testing/fakes.js';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { BarcodeVerifier, type Order } from '../../src/client/index.js';
 import { ensureBarcodeKey, newBarcodeKey } from '../../src/ops/local-cluster/barcode-key.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -13,6 +13,7 @@ import { DAY_MS } from '../../src/rules/dates.js';
 import { BarcodeSigner } from '../../src/rules/orders/barcode.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
+import { runOn } from '../sim/site/cli.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
@@ -25,8 +26,6 @@ let shop: OrderServices;
 let directory: string;
 let keys: string;
 
-// Loads the commands first, because simulated time would run on during the import of a module.
-beforeAll(() => Promise.all(['passengers', 'report', 'check'].map((name) => runWith([name, '--help']))));
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'railkv-staff-'));
   keys = join(directory, 'barcode.pub');
@@ -39,22 +38,15 @@ afterEach(async () => {
   cluster.shutDown();
 });
 
-/** Copies the methods of an API object, because the CLI's fake client takes plain objects. */
-function bound<T extends object>(api: T): Partial<T> {
-  const names = Object.getOwnPropertyNames(Object.getPrototypeOf(api));
-  return Object.fromEntries(
-    names.map((name) => [name, (Reflect.get(api, name) as () => unknown).bind(api)]),
-  ) as Partial<T>;
-}
-
-function railkv(...args: string[]): Promise<Ran> {
-  const terminal = new FakeTerminal();
-  terminal.time = shop.clock.wallMs();
-  terminal.env = { RAILKV_BARCODE_KEYS: keys };
-  const { tickets, staff, cluster: admin } = shop.railkv;
-  return cluster.finish(
-    runWith(args, { tickets: bound(tickets), staff: bound(staff), cluster: bound(admin) }, terminal),
-  );
+async function railkv(...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
+  const env = { RAILKV_BARCODE_KEYS: keys };
+  const { code, out, err } = await runOn(cluster, args, {
+    env,
+    clock: shop.clock,
+    client: shop.railkv,
+    caller: 'tester',
+  });
+  return { code, stdout: out, stderr: err };
 }
 
 const buy = (passengers: string[], from = 'VNP', to = 'AOH', train = 'G1'): Promise<Order> =>
@@ -312,7 +304,12 @@ describe('railkv check', () => {
       'already-checked 1',
       'forged 1',
     ]);
-    expect((await railkv('check', ann ?? '', '--list', list)).connectedWith).toBeUndefined();
+    const connect = vi.fn();
+    await runOn(cluster, ['check', ann ?? '', '--list', list], {
+      env: { RAILKV_BARCODE_KEYS: keys },
+      connect,
+    });
+    expect(connect).not.toHaveBeenCalled();
     for (const _ of ['upload', 'repeat']) {
       const { stdout, code } = await railkv('check', '--upload', list, '-o', 'json');
       const problems = [

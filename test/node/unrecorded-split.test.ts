@@ -5,7 +5,7 @@ import { silentLogger } from '../../src/env/env.js';
 import { changeGroup } from '../sim/change-group.js';
 import { SimClientTransport } from '../sim/client-transport.js';
 import type { Cluster } from '../sim/cluster.js';
-import { connectCrashable } from '../sim/crashing-client.js';
+import { connectOver } from '../sim/connect-over.js';
 import { at, onSale, runOf, soldOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';
 
@@ -27,7 +27,7 @@ beforeEach(async () => {
   clock = new NodeClock(cluster.time);
   const env = { clock, random: cluster.random.fork(), log: silentLogger };
   const options = { seeds: cluster.nodes.map(({ address }) => address), caller: 'alice' };
-  client = await cluster.finish(connectCrashable(new SimClientTransport(cluster), env, options));
+  client = await cluster.finish(connectOver(new SimClientTransport(cluster), env, options));
   await cluster.run(500);
   const { view } = cluster.nodes[0]!.running.core;
   const before = view.routes({}, () => 0);

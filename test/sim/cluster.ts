@@ -44,6 +44,19 @@ export interface ClusterOptions {
  */
 const SIM_STORE_LIMITS: Partial<StoreLimits> = { reserveBytes: 0, installBytes: 1, spaceScale: 0 };
 
+type JoinRequest = Omit<NodeAddress, 'placement'> & { version: string; level: number; joinId: string };
+
+/** Returns the request with which `railkv serve --join` introduces a machine in a zone of its own. */
+export const joinRequest = (nodeId: string): JoinRequest => ({
+  nodeId,
+  peerAddress: `${nodeId}:7100`,
+  clientAddress: `${nodeId}:7200`,
+  labels: { zone: `zone-${nodeId}` },
+  version: 'sim',
+  level: VERSIONS.level,
+  joinId: `join-${nodeId}`,
+});
+
 export class Cluster {
   readonly time = new VirtualTime();
   readonly random: SeededRandom;
@@ -124,34 +137,19 @@ export class Cluster {
     nodeId: string,
     joined: { readonly joinId?: string; readonly zone?: string; readonly versions?: Versions } = {},
   ): Promise<SimNode> {
-    const peerAddress = `${nodeId}:7100`;
-    const clientAddress = `${nodeId}:7200`;
-    const labels = joined.zone === undefined ? {} : { zone: joined.zone };
-    const versions = joined.versions ?? VERSIONS;
-    const own = { nodeId, peerAddress, clientAddress, labels };
-    const leader = await this.waitForLeader(0);
-    const answer = await this.finish(
-      leader.services.operations.joinCluster(
-        { id: 'tests', role: 'operator' },
-        {
-          clusterId: 'sim',
-          node: { ...own, version: 'sim', level: versions.level, joinId: joined.joinId ?? `join-${nodeId}` },
-        },
-        Number.POSITIVE_INFINITY,
-      ),
+    const { zone, versions = VERSIONS, joinId = `join-${nodeId}` } = joined;
+    const asked = {
+      ...joinRequest(nodeId),
+      labels: zone === undefined ? {} : { zone },
+      level: versions.level,
+      joinId,
+    };
+    const { services } = await this.waitForLeader(0);
+    const request = { clusterId: 'sim', node: asked };
+    const { nodes } = await this.finish(
+      services.operations.joinCluster({ id: 'tests', role: 'operator' }, request, Number.POSITIVE_INFINITY),
     );
-    const others = (answer.nodes ?? []).filter((each) => each.nodeId !== nodeId);
-    const node = this.machine(
-      { ...own, placement: false },
-      others.map((each) => ({
-        nodeId: each.nodeId ?? '',
-        peerAddress: each.peerAddress ?? '',
-        clientAddress: each.clientAddress ?? '',
-        labels: { ...each.labels },
-        placement: each.placement ?? false,
-      })),
-      versions,
-    );
+    const node = this.machine(asked, nodes ?? [], versions);
     this.nodes.push(node);
     await this.finish(node.init());
     await this.finish(node.start());
@@ -160,13 +158,25 @@ export class Cluster {
 
   /**
    * Creates a node with an empty disk, in the state that it has just after the placement group has admitted it.
-   * @param others the other nodes, as the placement group listed them
+   * @param listed the nodes in the response to its join
    */
-  machine(own: NodeAddress, others: readonly NodeAddress[], versions: Versions = VERSIONS): SimNode {
+  machine(
+    own: JoinRequest,
+    listed: readonly pb.NodeDescriptor.$Properties[],
+    versions: Versions = VERSIONS,
+  ): SimNode {
     const [first] = this.nodes;
     if (first === undefined) throw new Error('a cluster has a node');
     const { nodeId } = own;
-    const nodes = [...others, own];
+    const nodes = [...listed.filter((each) => each.nodeId !== nodeId), { ...own, placement: false }].map(
+      (each) => ({
+        nodeId: each.nodeId ?? '',
+        peerAddress: each.peerAddress ?? '',
+        clientAddress: each.clientAddress ?? '',
+        labels: { ...each.labels },
+        placement: each.placement ?? false,
+      }),
+    );
     return new SimNode(this, { ...first.config, versions, nodeId, dataDirectory: `/sim/${nodeId}`, nodes });
   }
 

@@ -1,11 +1,13 @@
 /** Connects an SDK client to a simulated cluster. */
+
 import type { RailkvClient } from '../../src/client/api.js';
 import { silentLogger } from '../../src/env/env.js';
 import { CLUSTER_NAME } from './client-transport.js';
 import type { Cluster } from './cluster.js';
-import { connectCrashable } from './crashing-client.js';
+import { connectOver } from './connect-over.js';
 import type { RememberingRoutes } from './remembering-routes.js';
 import { RoamingTransport } from './roaming-transport.js';
+import { pause } from './workload/until-done.js';
 import type { World } from './world.js';
 
 /** The fraction of clients that are given only the cluster's DNS name, and no node addresses. */
@@ -26,14 +28,9 @@ export async function connect(
   const seeds = [...addresses, CLUSTER_NAME];
   for (;;) {
     try {
-      return await connectCrashable(
-        new RoamingTransport(cluster, world.random()),
-        env,
-        { seeds, caller },
-        routes,
-      );
+      return await connectOver(new RoamingTransport(cluster, world.random()), env, { seeds, caller }, routes);
     } catch {
-      await new Promise<void>((resolve) => world.after(500, resolve));
+      await pause(world, 500);
     }
   }
 }

@@ -2,17 +2,18 @@
  * Adds and removes machines during a simulation: one joins as with `serve --join`, is decommissioned, or is permanently lost and
  * replaced. Requests go through the SDK over the faulty network, and are retried as their errors advise until they succeed.
  */
+
 import type { RailkvClient } from '../../src/client/api.js';
 import { RailkvError } from '../../src/proto/errors.js';
-import { VERSIONS } from '../../src/proto/versions.js';
-import type { NodeAddress } from '../../src/server/host/node-config.js';
 import { machinesMissing } from './as-requested.js';
 import type { Cluster } from './cluster.js';
+import { joinRequest } from './cluster.js';
 import type { Keeper } from './keeper.js';
 import type { OperatorWorld } from './operator.js';
 import type { RequestRecord } from './request-record.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { SimNode } from './sim-node.js';
+import { pause } from './workload/until-done.js';
 
 const ATTEMPT_MS = 5_000;
 const AGAIN_MS = 300;
@@ -73,34 +74,17 @@ export class Machines {
     entered: (node: string) => void,
   ): Promise<SimNode> {
     const { cluster, keeper } = this;
-    const own = {
-      nodeId,
-      peerAddress: `${nodeId}:7100`,
-      clientAddress: `${nodeId}:7200`,
-      labels: { zone: `zone-${nodeId}` },
-    };
-    const asked = { ...own, version: 'sim', level: VERSIONS.level, joinId: `join-${nodeId}` };
-    const enter = (): Promise<readonly NodeAddress[]> =>
-      this.#insist(what, async (client) => {
-        const { nodes } = await client.operations.join('sim', asked, { timeoutMs: ATTEMPT_MS });
-        return nodes
-          .filter((each) => each.nodeId !== nodeId)
-          .map((each) => ({
-            nodeId: each.nodeId ?? '',
-            peerAddress: each.peerAddress ?? '',
-            clientAddress: each.clientAddress ?? '',
-            labels: { ...each.labels },
-            placement: each.placement ?? false,
-          }));
-      });
-    let others = await enter();
+    const asked = joinRequest(nodeId);
+    const enter = () =>
+      this.#insist(what, (client) => client.operations.join('sim', asked, { timeoutMs: ATTEMPT_MS }));
+    let { nodes } = await enter();
     if (random.chance(0.3)) {
       // Simulate a join that was interrupted before it created the data directory, and is repeated with the same join id.
-      await this.#pass(random.between(10, 3_000));
-      others = await enter();
+      await pause(this.world, random.between(10, 3_000));
+      ({ nodes } = await enter());
     }
     entered(nodeId);
-    const node = cluster.machine({ ...own, placement: false }, others);
+    const node = cluster.machine(asked, nodes);
     keeper.adopt(node);
     cluster.nodes.push(node);
     await node.init();
@@ -182,12 +166,8 @@ export class Machines {
         if (!(error instanceof RailkvError) || FINAL.has(error.reason)) throw error;
         this.#open.set(what, `${error.reason}: ${error.message}`);
       }
-      await this.#pass(AGAIN_MS);
+      await pause(this.world, AGAIN_MS);
     }
-  }
-
-  #pass(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.world.after(delayMs, resolve));
   }
 }
 

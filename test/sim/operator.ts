@@ -9,6 +9,7 @@ import type { RailkvClient } from '../../src/client/api.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { describeKey } from '../../src/rules/cluster/boundary.js';
 import type { Replication, RequestRecord } from './request-record.js';
+import { pause } from './workload/until-done.js';
 
 export interface OperatorWorld {
   connect(caller: string): Promise<RailkvClient>;
@@ -159,7 +160,7 @@ export class Operator {
           open.waits = `${error.reason}: ${error.message}`;
           if (!PASSING.has(error.reason) || !isWanted()) return error;
         }
-        await new Promise<void>((resolve) => this.world.after(AGAIN_MS, resolve));
+        await pause(this.world, AGAIN_MS);
       }
     } finally {
       this.#open.delete(open);

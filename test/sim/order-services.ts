@@ -1,26 +1,29 @@
 /**
- * Order and payment services for a simulated cluster, with an in-memory sandbox bank. There are several instances, each with its
- * own fares, because real instances read the fare files at different times.
+ * One process of the services for a simulated cluster, wired as in production, with an in-memory sandbox bank. Each process has its
+ * own fares, because real ones read the fare files at different times.
  */
 
 import type { RailkvClient } from '../../src/client/index.js';
-import { silentLogger } from '../../src/env/env.js';
+import type { Env } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import type { FareTable } from '../../src/railway/fares/fare-table.js';
 import { DEFAULT_RULES, type Rules } from '../../src/railway/sales/rules/rules.js';
-import { Contacts } from '../../src/railway/services/contacts.js';
-import { Itineraries } from '../../src/railway/services/itineraries/itineraries.js';
-import { BuyerOrders } from '../../src/railway/services/orders/buyer-orders.js';
-import { Orders } from '../../src/railway/services/orders/orders.js';
-import { PassengerIds } from '../../src/railway/services/orders/passenger-ids.js';
+import type { Itineraries } from '../../src/railway/services/itineraries/itineraries.js';
+import { makeNotifications } from '../../src/railway/services/main/make-notifications.js';
+import { factoriesOf } from '../../src/railway/services/main/make-services.js';
+import type { ServiceDependencies } from '../../src/railway/services/main/run-services.js';
+import { readTemplates } from '../../src/railway/services/main/template-files.js';
+import type { Orders } from '../../src/railway/services/orders/orders.js';
+import type { Tariff } from '../../src/railway/services/orders/tariff.js';
 import { PASSENGER_SECRET } from '../../src/railway/services/orders/testing/passenger-secret.js';
-import { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
+import type { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
 import { BankInMemory } from '../../src/railway/services/payments/testing/bank-in-memory.js';
 import { Rooms } from '../../src/railway/services/rooms/rooms.js';
-import { WebhookAddresses } from '../../src/railway/services/webhook-addresses.js';
 import type { BarcodeSigner } from '../../src/rules/orders/barcode.js';
 import type { Cluster } from './cluster.js';
+import { processEnv } from './connect-over.js';
+import { projectRoot } from './planted/project-root.js';
 import { connect } from './split-world.js';
 import { NodeClock } from './virtual-clock.js';
 
@@ -36,6 +39,22 @@ export function flatFares(amount: number, currency = 'CNY'): FareTable {
   return { currency, pairs, rates: [], positions: [], notes: [] };
 }
 
+const TEMPLATES = readTemplates(`${projectRoot()}/examples/messages`);
+/** It only makes the order service accept e-mail addresses. The notification service is never given it. */
+const MAIL = { url: 'smtp://127.0.0.1:1', from: 'tickets@railway.example' };
+
+export interface ServiceSettings {
+  /** By default the process uses its own `fares` and `rules`. */
+  readonly tariff?: () => Tariff;
+  /**
+   * The clusters that this one replaces. Pass `--former-gone` to the reconciliation then, because it would otherwise probe their
+   * addresses on the real network.
+   */
+  readonly formerly?: readonly string[];
+  readonly barcodes?: BarcodeSigner | undefined;
+  readonly sendsMail?: boolean;
+}
+
 export class OrderServices {
   readonly orders: Orders;
   readonly payments: ProviderPayments;
@@ -44,46 +63,46 @@ export class OrderServices {
   readonly itineraries: Itineraries;
   fares = flatFares(55_300);
   rules: Rules = DEFAULT_RULES;
+  readonly #dependencies: ServiceDependencies;
+  readonly #tariff: () => Tariff;
 
-  private constructor(
+  constructor(
     readonly cluster: Cluster,
     readonly bank: BankInMemory,
     readonly clock: NodeClock,
     readonly railkv: RailkvClient,
-    barcodes: BarcodeSigner | undefined,
+    env: Env,
+    { tariff, formerly = [], barcodes, sendsMail }: ServiceSettings,
   ) {
-    const env = { clock, log: silentLogger };
-    this.payments = new ProviderPayments({
-      store: railkv,
-      allOrders: railkv,
-      provider: bank.provider,
-      clusters: { own: 'sim', formerly: [] },
-      lists: new BuyerOrders(railkv.kv),
-      env: { ...env, random: cluster.random.fork() },
-    });
-    this.itineraries = new Itineraries(railkv, () => this.rules, env);
-    this.rooms = new Rooms(railkv, { ...env, random: cluster.random });
-    this.orders = new Orders({
-      ...env,
-      railkv,
-      payments: this.payments,
-      rooms: this.rooms,
-      passengerIds: new PassengerIds(railkv, { ...env, random: cluster.random }, PASSENGER_SECRET),
-      sendsMail: true,
+    this.#tariff = tariff ?? (() => ({ fares: this.fares, rules: this.rules }));
+    this.#dependencies = { railkv, clusterId: cluster.nodes[0]!.config.clusterId, env, http: 'shop' };
+    const factories = factoriesOf({
+      formerly: [...formerly],
+      tariff: this.#tariff,
+      provider: 'sandbox',
+      bank: undefined,
+      passengerSecret: PASSENGER_SECRET,
+      providers: [bank.provider],
+      notifications: { templates: TEMPLATES, ...(sendsMail && { mail: MAIL }) },
       barcodes,
-      contacts: new Contacts(
-        railkv.kv,
-        { clock: env.clock, random: cluster.random.fork() },
-        new WebhookAddresses(),
-      ),
-      tariff: () => ({ fares: this.fares, rules: this.rules }),
     });
+    this.payments = factories.payments(this.#dependencies) as ProviderPayments;
+    this.rooms = new Rooms(railkv, env);
+    this.orders = factories.orders(this.#dependencies, this.payments, this.rooms) as Orders;
+    this.itineraries = factories.itineraries?.(this.#dependencies) as Itineraries;
+  }
+
+  /** Starts the work in the background, including the notification service, which passes each message to `show`. */
+  async startWorkers(show: (line: string) => void): Promise<void> {
+    const options = { templates: TEMPLATES, show };
+    const notifications = await makeNotifications(this.#dependencies, options, () => this.#tariff().rules);
+    for (const worker of [this.orders, this.payments, notifications]) worker.start();
   }
 
   /**
-   * Starts an instance of the services.
-   * @param beside another instance, whose bank this instance shares
-   * @param calls wraps the instance's railkv client, so that a test can intercept its calls
+   * Starts a process that does no work in the background, and whose bank sends no webhooks.
+   * @param beside another process, whose bank this one shares
+   * @param calls wraps the process's railkv client, so that a test can intercept its calls
    */
   static async start(
     cluster: Cluster,
@@ -93,7 +112,8 @@ export class OrderServices {
   ): Promise<OrderServices> {
     const clock = new NodeClock(cluster.time);
     const railkv = calls(await connect(cluster, 'orders'));
-    return new OrderServices(cluster, beside?.bank ?? new BankInMemory(clock), clock, railkv, barcodes);
+    const [bank, env] = [beside?.bank ?? new BankInMemory(clock), processEnv(cluster, clock)];
+    return new OrderServices(cluster, bank, clock, railkv, env, { barcodes, sendsMail: true });
   }
 
   get byMs(): number {

@@ -7,9 +7,16 @@ import { recoveryToWire } from '../../src/client/admin/cluster.js';
 import { resumeRecovered } from '../../src/client/admin/possible-losses.js';
 import { liftSalesStop } from '../../src/client/admin/sales-stop.js';
 import { nodeStatusFrom } from '../../src/client/admin/status-results.js';
+import type { BackupJob } from '../../src/ops/backup/backup-job.js';
 import type { Chunk } from '../../src/ops/backup/group-file.js';
 import { encodeGroupFile } from '../../src/ops/backup/group-file.js';
-import { checkRanges } from '../../src/ops/backup/verify.js';
+import {
+  checkRanges,
+  chunksOf,
+  restoredPoint,
+  type VerifiedSnapshot,
+  verifyDirectory,
+} from '../../src/ops/backup/verify.js';
 import { ordersOf } from '../../src/ops/recovery/carry-out.js';
 import { type Rebuilt, rebuild } from '../../src/ops/recovery/directories/rebuild.js';
 import { planRecovery, type RecoveryPlan } from '../../src/ops/recovery/plan.js';
@@ -19,17 +26,23 @@ import { placementReplicasFor } from '../../src/rules/cluster/placement-size.js'
 import {
   groupsOfRows,
   planRestore,
+  type RestorePlan,
   restoreReplica,
   takePlacementRows,
 } from '../../src/server/recovery/restore.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { NodeStore } from '../../src/store/node-store.js';
 import { metaOfHeader } from '../../src/store/snapshot/snapshot-install.js';
+import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import type { Cluster, SimNode } from './cluster.js';
 import { OPERATOR } from './operators.js';
 import { connect } from './split-world.js';
 import { NodeClock } from './virtual-clock.js';
+
+export async function* streamOf<T>(items: Iterable<T>): AsyncGenerator<T> {
+  yield* items;
+}
 
 export async function survey(cluster: Cluster): Promise<Survey> {
   const nodes: Survey['nodes'][number][] = [];
@@ -82,7 +95,7 @@ export async function resumeSales(cluster: Cluster): Promise<void> {
   await cluster.run(1_000);
   const client = await connect(cluster, 'operator');
   const clock = new NodeClock(cluster.time);
-  const pause = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve));
+  const pause = (ms: number) => clock.sleep(ms);
   await cluster.finish(resumeRecovered(client, { now: () => clock.wallMs(), pause }));
   if (cluster.live().some(({ running }) => running.core.view.salesStopped))
     await cluster.finish(liftSalesStop(client, 'the lost tickets are entered', pause));
@@ -112,7 +125,7 @@ export async function recoverDirectories(
   }
   const files = new Map<number, Chunk[]>();
   const parts: Parameters<typeof rebuild>[0] = {
-    job: { version: 'sim', progress: () => ({ update() {}, stop() {} }) },
+    job: { ...JOB, version: 'sim' },
     env,
     scratch: new MemoryDisk(),
     write: (group, chunks) => {
@@ -163,17 +176,55 @@ export async function restoreOnto(
   const plan = planRestore(config, metas, rows, point);
   for (const node of nodes) {
     const disk = new MemoryDisk();
-    const identity = { cluster: config.clusterId, node: node.id };
-    const limits = cluster.storeLimits;
-    await cluster.finish(NodeStore.create(disk, identity, limits));
-    const store = await cluster.finish(NodeStore.open(disk, { ...identity, env: testEnv(), limits }));
-    for (const meta of metas)
-      await cluster.finish(
-        restoreReplica(store, plan, meta, async function* () {
-          yield* files.get(meta.group) ?? [];
-        }),
-      );
-    await cluster.finish(store.close());
+    await cluster.finish(
+      fillDisk(cluster, node, plan, metas, (group) => streamOf(files.get(group) ?? []), disk),
+    );
     node.disk.restore(disk.image());
   }
+}
+
+/** Creates a node's directory with its replicas of a restore. Time must pass before the promise settles. */
+export async function fillDisk(
+  { storeLimits: limits }: Cluster,
+  node: SimNode,
+  plan: RestorePlan,
+  metas: readonly GroupMeta[],
+  chunks: (group: number) => AsyncIterable<Chunk>,
+  disk = node.store.disk,
+): Promise<void> {
+  const identity = { cluster: node.config.clusterId, node: node.id };
+  await NodeStore.create(disk, identity, limits);
+  const store = await NodeStore.open(disk, { ...identity, env: testEnv(), limits });
+  for (const meta of metas) await restoreReplica(store, plan, meta, () => chunks(meta.group));
+  await store.close();
+}
+
+export const JOB: BackupJob = {
+  version: '0',
+  environment: {},
+  nowMs: () => 0,
+  progress: () => ({ update() {}, stop() {} }),
+};
+
+/** Reads the files of a snapshot ahead, because virtual time does not wait for the real disk. */
+export async function readSnapshot(
+  directory: string,
+): Promise<VerifiedSnapshot & { files: Map<number, Chunk[]> }> {
+  const snapshot = await verifyDirectory(JOB, directory);
+  const files = new Map<number, Chunk[]>();
+  for (const { group } of snapshot.metas)
+    files.set(group, await Array.fromAsync(chunksOf(directory, snapshot, group)));
+  return { ...snapshot, files };
+}
+
+/** Restores a snapshot's folder onto the empty disks of all nodes, and starts them. */
+export async function restoreFolder(cluster: Cluster, directory: string): Promise<VerifiedSnapshot> {
+  const snapshot = await readSnapshot(directory);
+  const { metas, placementRows, files } = snapshot;
+  const { config, clock } = cluster.nodes[0]!;
+  const plan = planRestore(config, metas, placementRows, restoredPoint(snapshot, Math.floor(clock.wallMs())));
+  for (const node of cluster.nodes)
+    await cluster.finish(fillDisk(cluster, node, plan, metas, (group) => streamOf(files.get(group) ?? [])));
+  for (const node of cluster.nodes) await cluster.finish(node.start());
+  return snapshot;
 }

@@ -60,3 +60,18 @@ export function purchase(
     },
   };
 }
+
+/** Like `publish`, but the train runs this many seconds later. */
+export function publishLater(
+  nowMs: number,
+  run: typeof RUN,
+  laterS: number,
+  rows = 5,
+): pb.Command.$Properties {
+  const command = publish(nowMs, run, rows);
+  for (const stop of command.publish!.stops!) {
+    stop.arrivalS! += laterS;
+    stop.departureS! += laterS;
+  }
+  return command;
+}

@@ -14,7 +14,8 @@ import { Cluster } from './cluster.js';
 import { connect } from './connect.js';
 import { apart, differing, hanging } from './convergence.js';
 import { Dialogue } from './dialogue.js';
-import { Disaster } from './disaster.js';
+import type { Ledger } from './disasters/ledger.js';
+import type { Story } from './disasters/story.js';
 import { EventHash } from './event-hash.js';
 import { FAULTS } from './faults/index.js';
 import { OLD_VERSIONS } from './faults/versions.js';
@@ -115,7 +116,8 @@ class Simulation implements World {
    * Set when the simulated loss of quorum begins. From then on it replaces the checkers, because some data may legitimately be
    * lost.
    */
-  #disaster: Disaster | undefined;
+  /** The ledger of a lost quorum. It replaces the checkers, because a recovery rewrites the history. */
+  #disaster: Ledger | undefined;
   calm = false;
 
   constructor(
@@ -404,8 +406,17 @@ class Simulation implements World {
     const { cluster } = this;
     cluster.time.afterEvent = undefined;
     const random = this.random();
-    this.#disaster = new Disaster(this, cluster, this.#keeper, this.#machines, random);
-    await this.#disaster.run((detail) => this.#tell('lostQuorum', detail));
+    const story: Story = {
+      tell: (detail) => this.#tell('lostQuorum', detail),
+      count: () => {},
+      fail: (property, message) => this.fail(property, message),
+      spawn: (task) => void task.catch((error: unknown) => this.#note('NoException', String(error))),
+    };
+    // Most seeds do not need the CLI and the services that this module loads.
+    const { DisasterAfterFaults } = await import('./disasters/after-faults.js');
+    const disaster = new DisasterAfterFaults(cluster, this.#machines, story, random);
+    this.#disaster = disaster.ledger;
+    await disaster.run();
     await this.#eventually('ChangesEnd', CHANGED_WITHIN_MS, () => this.#operator.open[0]);
     await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(cluster, this.#record));
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(cluster));

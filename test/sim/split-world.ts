@@ -3,15 +3,12 @@
  */
 
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
-import { silentLogger } from '../../src/env/env.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { trainKey } from '../../src/proto/keys.js';
-import { SimClientTransport } from './client-transport.js';
 import type { Cluster, ClusterOptions } from './cluster.js';
-import { connectCrashable } from './crashing-client.js';
+import { dial } from './connect-over.js';
 import { LINE } from './sample-commands.js';
 import { trainOnSale } from './train-on-sale.js';
-import { NodeClock } from './virtual-clock.js';
 
 export const TRAINS = ['G1', 'G3', 'G5', 'G7'];
 export const DATES = ['2026-12-02', '2026-12-03'];
@@ -24,15 +21,8 @@ export function onSale(options: Partial<ClusterOptions> = {}): Promise<{ cluster
   return trainOnSale(options, 40, runs);
 }
 
-export async function connect(cluster: Cluster, caller: string): Promise<RailkvClient> {
-  // The simulated services use this client too, and a real process would print the warning to its operator.
-  const warn = (message: string): void => {
-    if (message.includes('unknown option')) throw new Error(message);
-  };
-  const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger, warn };
-  const seeds = cluster.nodes.map(({ address }) => address);
-  return cluster.finish(connectCrashable(new SimClientTransport(cluster), env, { seeds, caller }));
-}
+export const connect = (cluster: Cluster, caller: string): Promise<RailkvClient> =>
+  cluster.finish(dial(cluster, caller));
 
 /** Buyers that buy tickets for each train run in turn, until they are stopped. */
 export class Crowd {
@@ -78,9 +68,7 @@ export class Crowd {
         if (!(error instanceof RailkvError)) throw error;
         this.failures.push(`${error.reason}: ${error.message}`);
       }
-      await new Promise<void>((resume) =>
-        this.cluster.time.at(this.cluster.time.nowMs + this.pauseMs, resume),
-      );
+      await this.cluster.time.sleep(this.pauseMs);
     }
     this.#ended += 1;
   }

@@ -44,7 +44,7 @@ export class TimeDriver {
 
   /** Lets less than two minutes pass. */
   sleep(ms: number): Promise<void> {
-    return this.drive(new Promise((resolve) => this.time.at(this.time.nowMs + ms, resolve)));
+    return this.drive(this.time.sleep(ms));
   }
 
   async #run(): Promise<void> {

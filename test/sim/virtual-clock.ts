@@ -51,6 +51,11 @@ export class VirtualTime {
     };
   }
 
+  /** Pauses a task in the background. It does not advance the time. */
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.at(this.#nowMs + ms, resolve));
+  }
+
   soon(run: () => void): void {
     this.#soon.push(run);
   }
@@ -218,6 +223,10 @@ export class NodeClock implements Clock {
 
   #runningMs(): number {
     return this.#elapsed + (this.time.nowMs - this.#since) * this.#rate;
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.after(ms, resolve));
   }
 
   after(delayMs: number, callback: () => void): Timer {

@@ -3,23 +3,26 @@
  * Virtual time runs by itself while an SDK call is pending, so a test can simply await `app.request()`.
  */
 
-import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { join } from 'node:path';
-import { BarcodeVerifier, type RailkvClient } from '../../src/client/index.js';
+import type { Hono } from 'hono';
+import type { BarcodeVerifier, RailkvClient } from '../../src/client/index.js';
 import { type Clock, silentLogger } from '../../src/env/env.js';
-import type { Caller } from '../../src/proto/principal.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import type { Gateway, Identity } from '../../src/railway/web/gateway.js';
+import { StaffSessions } from '../../src/railway/web/identity/staff-sessions.js';
+import { TokenClients } from '../../src/railway/web/identity/token-clients.js';
 import { Catalogue } from '../../src/railway/web/sales/catalogue.js';
 import { Sales } from '../../src/railway/web/sales/sales.js';
 import { SearchView } from '../../src/railway/web/search/view.js';
-import { BarcodeSigner } from '../../src/rules/orders/barcode.js';
+import { Visitor } from '../../src/railway/web/shop/testing/visitor.js';
+import { staffApp } from '../../src/railway/web/staff/app.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
-import { connectOver } from '../sim/connect-over.js';
+import { dial, processEnv } from '../sim/connect-over.js';
 import { OrderServices } from '../sim/order-services.js';
 import { projectRoot } from '../sim/planted/project-root.js';
-import { ServicesTransport } from '../sim/services-transport.js';
+import { BARCODES, SIGNER } from '../sim/site/barcodes.js';
+import { type CliOutput, runOn } from '../sim/site/cli.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { TimeDriver } from '../sim/time-driver.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -56,19 +59,13 @@ export interface SimGateway {
   /** An operator's client, for publishing, amending and delaying trains. */
   readonly railway: RailkvClient;
   readonly barcodes: BarcodeVerifier;
+  /** Runs a command of the CLI, by default with the gateway's client. */
+  cli(args: readonly string[], client?: RailkvClient): Promise<CliOutput>;
   /** Lets less than two minutes pass, also while calls are pending. */
   sleep(ms: number): Promise<void>;
   /** Pays at the bank, given the id or the link of a payment. The order is sold when it is next read. */
   payAtBank(payment: string, card?: string): Promise<void>;
 }
-
-const CALLER: Caller = { id: 'gateway', role: 'shop' };
-/** An Ed25519 key with a seed of zeros. It is fixed, so that a test gets the same barcodes, and pages of the same size, in every run. */
-const BARCODE_KEY = createPrivateKey({
-  key: Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), Buffer.alloc(32)]),
-  format: 'der',
-  type: 'pkcs8',
-});
 
 export async function simGateway(
   options: Partial<ClusterOptions> & { readonly publicUrl?: string } = {},
@@ -78,18 +75,17 @@ export async function simGateway(
     runOf('G1'),
     runOf('G3'),
   ]);
-  const services = await OrderServices.start(cluster, undefined, undefined, new BarcodeSigner(BARCODE_KEY));
+  const services = await OrderServices.start(cluster, undefined, undefined, SIGNER);
   services.rules = readRules('reducedFares: { child: 50%, infant: free }', 'rules.yaml');
   const clock = new NodeClock(cluster.time);
-  const env = { clock, random: cluster.random.fork(), log: silentLogger };
-  const seeds = cluster.nodes.map(({ address }) => address);
   const processes = [services];
   const turns = new Map<string, number>();
-  const transport = new ServicesTransport(cluster, CALLER, (path) => {
+  const inTurn = (path: string): OrderServices => {
     turns.set(path, (turns.get(path) ?? 0) + 1);
     return processes[turns.get(path)! % processes.length]!;
-  });
-  const railkv = await cluster.finish(connectOver(transport, env, { seeds, caller: CALLER.id }));
+  };
+  const env = processEnv(cluster, clock);
+  const railkv = await cluster.finish(dial(cluster, 'gateway', { env, role: 'shop', services: inTurn }));
   const driver = new TimeDriver(cluster.time);
   let keysMade = 0;
   const gateway: Gateway = {
@@ -120,9 +116,9 @@ export async function simGateway(
     services,
     processes,
     railway: driver.client(await connect(cluster, 'railway')),
-    barcodes: new BarcodeVerifier(
-      createPublicKey(BARCODE_KEY).export({ type: 'spki', format: 'pem' }).toString(),
-    ),
+    barcodes: BARCODES,
+    cli: (args, client = gateway.railkv) =>
+      runOn(cluster, args, { client, driver, clock, caller: 'gateway' }),
     sleep: (ms) => driver.sleep(ms),
     payAtBank: async (payment, card) => {
       await driver.drive(services.bank.pay(payment.split('/').at(-1) ?? '', card));
@@ -171,4 +167,25 @@ export async function translateTimetable({ railway }: SimGateway): Promise<void>
   ];
   const stations = [{ code: JOURNEY.from, name: '北京南', translations }];
   await railway.tickets.registerLines([{ line: runOf('G1').line, name, stations }]);
+}
+
+/** Returns the staff site. Every token signs in an operator of that name, unless `check` throws. */
+export function staffSiteOf(
+  { gateway, barcodes }: SimGateway,
+  check?: (caller: string) => void,
+): Pick<Hono, 'request' | 'fetch'> {
+  const sessions = new StaffSessions(gateway, {
+    sessionKeys: ['key'],
+    defaultBuyer: '',
+    verifyToken(caller) {
+      check?.(caller);
+      return { caller, role: 'operator', issuedMs: 0, cluster: 'test', expiresMs: Infinity };
+    },
+  });
+  const clients = new TokenClients(async () => ({ ...gateway.railkv, close: async () => {} }), gateway.clock);
+  return staffApp({ gateway, sessions, clients, barcodes });
+}
+
+export async function clerkOf(sim: SimGateway): Promise<Visitor> {
+  return await (await new Visitor(staffSiteOf(sim)).open('/')).press('Sign in', { token: 'clerk' });
 }

@@ -1,17 +1,15 @@
 /** The shop and the staff site of a simulated cluster, with the steps of a buyer that set up a test. Days pass there in milliseconds. */
+
 import type { Hono } from 'hono';
 import { offerIdOf } from '../../src/railway/sales/ids.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { balanceOf } from '../../src/railway/services/payments/sandbox/book.js';
 import { readLedger } from '../../src/railway/services/payments/sandbox/ledger-lines.js';
-import { StaffSessions } from '../../src/railway/web/identity/staff-sessions.js';
-import { TokenClients } from '../../src/railway/web/identity/token-clients.js';
 import type { BuyerOrder, Ride } from '../../src/railway/web/sales/sales.js';
 import { shopApp } from '../../src/railway/web/shop/app.js';
-import { staffApp } from '../../src/railway/web/staff/app.js';
-import { publish } from '../sim/sample-commands.js';
+import { publishLater } from '../sim/sample-commands.js';
 import { runOf } from '../sim/split-world.js';
-import { FARE, headerIdentity, type SimGateway, simGateway } from './sim-gateway.js';
+import { FARE, headerIdentity, type SimGateway, simGateway, staffSiteOf } from './sim-gateway.js';
 
 export const ALICE = { name: 'alice' };
 const STATIONS = ['VNP', 'JNK', 'NKH', 'AOH'];
@@ -35,21 +33,8 @@ export class SimSites {
   readonly staff: Pick<Hono, 'request' | 'fetch'>;
 
   private constructor(readonly sim: SimGateway) {
-    const { gateway, sales, barcodes } = sim;
-    const sessions = new StaffSessions(gateway, {
-      sessionKeys: ['key'],
-      defaultBuyer: '',
-      verifyToken: (caller) => ({
-        caller,
-        role: 'operator',
-        issuedMs: 0,
-        cluster: 'test',
-        expiresMs: Infinity,
-      }),
-    });
-    const clients = new TokenClients(async () => gateway.railkv, gateway.clock);
-    this.shop = shopApp(gateway, sales, headerIdentity);
-    this.staff = staffApp({ gateway, sessions, clients, barcodes });
+    this.shop = shopApp(sim.gateway, sim.sales, headerIdentity);
+    this.staff = staffSiteOf(sim);
   }
 
   /** G5, G7 and G9 follow G1 and G3 at intervals of two hours. A change costs 10%, and so does a refund. */
@@ -57,11 +42,7 @@ export class SimSites {
     const sim = await simGateway();
     sim.services.rules = readRules(RULES, 'rules.yaml');
     for (const [train, hours] of Object.entries({ G5: 2, G7: 4, G9: 6 })) {
-      const command = publish(sim.cluster.time.nowMs, { ...runOf('G1'), train }, 1);
-      for (const stop of command.publish!.stops!) {
-        stop.arrivalS! += hours * 3_600;
-        stop.departureS! += hours * 3_600;
-      }
+      const command = publishLater(sim.cluster.time.nowMs, runOf(train), hours * 3_600, 1);
       await sim.cluster.execute(2, command);
     }
     sim.services.payments.start();

@@ -1,4 +1,5 @@
 /** Uses the staff site in Chromium around midnight and during outages, on a simulated cluster whose clock the tests move. */
+
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,13 +11,10 @@ import { refuseWithdrawn } from '../../src/edge/identity/withdrawals.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { bookingCode } from '../../src/railway/sales/booking-code.js';
 import { assetsApp } from '../../src/railway/web/http/assets.js';
-import { StaffSessions } from '../../src/railway/web/identity/staff-sessions.js';
-import { TokenClients } from '../../src/railway/web/identity/token-clients.js';
 import { readAssets } from '../../src/railway/web/main/asset-files.js';
-import { staffApp } from '../../src/railway/web/staff/app.js';
 import { ServicesTransport } from '../sim/services-transport.js';
 import { lacksBrowser, launchBrowser, type Visit, visit } from './browser.js';
-import { type SimGateway, simGateway } from './sim-gateway.js';
+import { type SimGateway, simGateway, staffSiteOf } from './sim-gateway.js';
 
 /** The simulated clock starts at 23:00 on the first day, in the Azores. */
 const [FIRST, SECOND] = ['2026-11-30', '2026-12-01'];
@@ -92,23 +90,10 @@ describe.skipIf(lacksBrowser)('in Chromium, the staff site', () => {
   beforeEach(async () => {
     sim = await simGateway();
     await publish();
-    const { gateway, barcodes } = sim;
-    const sessions = new StaffSessions(gateway, {
-      sessionKeys: ['key'],
-      defaultBuyer: '',
-      verifyToken(caller) {
-        refuseWithdrawn(new Map([['dismissed', 1]]), caller, 0, 'token');
-        return { caller, role: 'operator', issuedMs: 0, cluster: 'test', expiresMs: Infinity };
-      },
-    });
-    const clients = new TokenClients(
-      async () => ({ ...gateway.railkv, close: async () => {} }),
-      gateway.clock,
+    const assets = assetsApp(readAssets(undefined));
+    const pages = staffSiteOf(sim, (caller) =>
+      refuseWithdrawn(new Map([['dismissed', 1]]), caller, 0, 'token'),
     );
-    const [assets, pages] = [
-      assetsApp(readAssets(undefined)),
-      staffApp({ gateway, sessions, clients, barcodes }),
-    ];
     const respond = (request: Request) => (request.url.includes('/assets/') ? assets : pages).fetch(request);
     const handle = getRequestListener(respond, { overrideGlobalObjects: false });
     server = createServer((request, response) => void handle(request, response)).listen(0, '127.0.0.1');

@@ -1,11 +1,12 @@
 /** Compares the cluster's orders with the acknowledged sales, and with the money at the bank. */
+
 import { type Order, type RailkvClient, RailkvError } from '../../../src/client/index.js';
 import { balanceOf } from '../../../src/railway/services/payments/sandbox/book.js';
 import { DAY_MS } from '../../../src/rules/dates.js';
 import { seatOf } from './buyers.js';
 import type { Ledger, Sale } from './ledger.js';
-import { FARE, type Services } from './services.js';
 import type { Site } from './site.js';
+import { FARE } from './site.js';
 import { attempt, type Story } from './story.js';
 import { isOfLaterLine } from './timetable.js';
 
@@ -28,8 +29,8 @@ export class Audit {
     return this.story.fail('SalesAreKept', `${reference} cannot be read: ${order.reason}, ${order.message}`);
   }
 
-  /** SalesAreKept and OneOwner. */
-  async checkSales(): Promise<void> {
+  /** SalesAreKept and OneOwner. Returns the number of acknowledged sales that still have their seats. */
+  async checkSales(): Promise<number> {
     const { ledger, story } = this;
     const sales = [...ledger.sales.values()];
     const orders = await this.site.driver.drive(
@@ -53,6 +54,7 @@ export class Audit {
       owners.set(seat, sale.reference);
     }
     story.count(`outcome: ${hasLost ? 'sales were lost, as announced' : 'every sale was kept'}`);
+    return owners.size;
   }
 
   #describeLoss({ reference, acknowledgedMs }: Sale, order: Order | undefined): string {
@@ -64,18 +66,18 @@ export class Audit {
   }
 
   /** MoneyIsAccountedFor. */
-  async checkMoney({ bank }: Services): Promise<void> {
+  async checkMoney(): Promise<void> {
     const { site } = this;
     await site.eventually('MoneyIsAccountedFor', SETTLED_WITHIN_MS, async () => {
-      const fault = await site.driver.drive(this.#unaccounted(bank));
+      const fault = await site.driver.drive(this.#unaccounted());
       if (fault !== undefined) await site.wait(5_000);
       return fault;
     });
   }
 
-  async #unaccounted({ bank }: Services['bank']): Promise<string | undefined> {
+  async #unaccounted(): Promise<string | undefined> {
     const balances = new Map<string, { buyer: string; kept: number; paidMs: number }>();
-    for (const account of await bank.list(0)) {
+    for (const account of await this.site.bank.bank.list(0)) {
       const { reference, buyer } = account.order;
       const kept = (balances.get(reference)?.kept ?? 0) + balanceOf(account);
       balances.set(reference, { buyer, kept, paidMs: account.paid?.atMs ?? Number.POSITIVE_INFINITY });

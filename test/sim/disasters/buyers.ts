@@ -3,10 +3,9 @@ import { type Order, type RailkvClient, RailkvError, type RunKey } from '../../.
 import type { SeededRandom } from '../seeded-random.js';
 import { CLASS } from '../workload/timetable.js';
 import type { Ledger, Sale } from './ledger.js';
-import type { Services } from './services.js';
 import type { Site } from './site.js';
 import { attempt, type Story } from './story.js';
-import { MAIN_RUNS, offerOf } from './timetable.js';
+import { offerOf } from './timetable.js';
 
 const BUSY_CLIENTS = 2;
 const CALL = { timeoutMs: 2_500 };
@@ -16,8 +15,8 @@ export const seatOf = ({ tickets }: Order): string =>
   tickets.map(({ coach, seat }) => `${coach}-${seat}`).join();
 
 export class Buyers {
-  /** The runs that the railway has put on sale. */
-  readonly runs: RunKey[] = [...MAIN_RUNS];
+  /** How many of the background purchases have had an unknown outcome. */
+  unknown = 0;
   /** The mean pause between two purchases of a client. */
   pauseMs = 150;
   /** Called for each order that the cluster accepts. */
@@ -30,10 +29,11 @@ export class Buyers {
 
   constructor(
     private readonly site: Site,
-    private readonly services: Services | undefined,
     private readonly ledger: Ledger,
     private readonly story: Story,
     private readonly random: SeededRandom,
+    /** The runs that the railway has put on sale. */
+    readonly runs: RunKey[],
   ) {}
 
   get clients(): readonly RailkvClient[] {
@@ -69,9 +69,10 @@ export class Buyers {
     const random = this.random.fork();
     while (this.#isBuying) {
       const sale = await attempt(this.buy(client, random.pick(this.runs)));
-      if (!(sale instanceof RailkvError) && this.services !== undefined && random.chance(REFUND_CHANCE))
+      if (sale instanceof RailkvError && sale.reason === 'UNKNOWN') this.unknown += 1;
+      if (!(sale instanceof RailkvError) && this.site.takesPayments && random.chance(REFUND_CHANCE))
         await attempt(this.#refund(client, random.pick([...this.ledger.sales.values()])));
-      await this.site.sleep(random.between(0, 2 * this.pauseMs));
+      await this.site.clock.sleep(random.between(0, 2 * this.pauseMs));
     }
   }
 
@@ -80,25 +81,25 @@ export class Buyers {
     this.#orders += 1;
     const key = `o${this.#orders}`;
     const request = { offer: offerOf(run), class: CLASS, passengers: [`p${key}`], ...CALL };
-    const buyer = this.services === undefined ? 'shop' : `buyer-${key}`;
+    const buyer = this.site.takesPayments ? `buyer-${key}` : 'shop';
     const askedMs = this.site.cluster.time.nowMs;
     let order: Order;
-    if (this.services === undefined) {
+    if (!this.site.takesPayments) {
       order = await client.tickets.buy(request);
       this.onOrder?.(run, askedMs);
     } else {
       const { reference } = (await client.orders.place({ ...request, key, buyer })).order;
       this.onOrder?.(run, askedMs);
-      order = await this.#pay(client, this.services, reference, buyer);
+      order = await this.#pay(client, reference, buyer);
     }
     if (order.state !== 'sold') throw new RailkvError('UNKNOWN', `${order.reference} is ${order.state}`);
     return this.ledger.acknowledge({ reference: order.reference, run, buyer, seat: seatOf(order) });
   }
 
-  async #pay(client: RailkvClient, { bank }: Services, reference: string, buyer: string): Promise<Order> {
+  async #pay(client: RailkvClient, reference: string, buyer: string): Promise<Order> {
     const { payment } = await client.orders.pay(reference, { buyer, ...CALL });
-    await this.site.sleep(this.random.between(0, 100));
-    await bank.pay(payment);
+    await this.site.clock.sleep(this.random.between(0, 100));
+    await this.site.bank.pay(payment);
     return (await client.orders.get(reference, { buyer, ...CALL })).order;
   }
 

@@ -102,7 +102,7 @@ export class Changes {
   async #untilLed(group: number): Promise<void> {
     for (let waitedMs = 0; waitedMs < CALL.timeoutMs; waitedMs += 20) {
       if (this.site.cluster.leaderOf(group) !== undefined) return;
-      await this.site.sleep(20);
+      await this.site.clock.sleep(20);
     }
   }
 

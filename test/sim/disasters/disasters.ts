@@ -23,7 +23,6 @@ import { Operator } from './operator.js';
 import { checkSellers, watchRanges } from './owners.js';
 import { SalesStop } from './sales-stop.js';
 import { NOTICED_MS, SecondLoss } from './second-loss.js';
-import { Services } from './services.js';
 import { Site } from './site.js';
 import type { Story } from './story.js';
 import { importRuns, MAIN_RUNS } from './timetable.js';
@@ -64,7 +63,6 @@ class DisasterScene extends Scene {
   #folder = '';
   #site!: Site;
   #ledger!: Ledger;
-  #services: Services | undefined;
   #buyers!: Buyers;
   #changes!: Changes;
   #newCluster!: NewCluster;
@@ -137,17 +135,16 @@ class DisasterScene extends Scene {
     this.#ledger = new Ledger(cluster);
     this.observer = (event) => this.#observe(event);
     await cluster.bootstrap();
-    const site = new Site(cluster, story, () => this.#check());
+    const site = new Site(cluster, story, () => this.#check(), isPaid);
     this.#site = site;
     const admin = await site.connect('admin');
     await site.driver.drive(importRuns(admin, MAIN_RUNS));
     if (isHeld) await this.#upgradeWithLevelHeld();
-    this.#services = isPaid ? new Services(site) : undefined;
-    await this.#services?.start();
-    this.#buyers = new Buyers(site, this.#services, this.#ledger, story, random.fork());
+    await site.startAnyServices();
+    this.#buyers = new Buyers(site, this.#ledger, story, random.fork(), [...MAIN_RUNS]);
     await this.#buyers.connect();
     this.#changes = new Changes(site, admin, this.#buyers, story, random.fork());
-    this.#newCluster = new NewCluster(site, this.#services, this.#buyers, this.#ledger, story, this.#folder);
+    this.#newCluster = new NewCluster(site, this.#buyers, this.#ledger, story, this.#folder);
     story.spawn(watchRanges(site, story));
   }
 
@@ -242,7 +239,7 @@ class DisasterScene extends Scene {
     const audit = new Audit(site, await site.connectWithServices('auditor'), this.#ledger, story);
     await audit.checkSales();
     checkSellers(this.#ledger, story);
-    if (this.#services !== undefined) await audit.checkMoney(this.#services);
+    if (site.takesPayments) await audit.checkMoney();
     await aftermath.checkReplicas();
     this.#ledger.converged();
   }

@@ -1,10 +1,12 @@
 /** The commands of the procedure "Lost quorum" in docs/disasters.md. */
+
 import { join } from 'node:path';
 import { applyToStores, surveyStores } from '../../../src/ops/recovery/offline.js';
 import { planRecovery } from '../../../src/ops/recovery/plan.js';
 import { readPlan, writePlan } from '../../../src/ops/recovery/plan-file.js';
 import { PLACEMENT_GROUP } from '../../../src/proto/keys.js';
 import { NodeStore } from '../../../src/store/node-store.js';
+import { processEnv } from '../connect-over.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { NodeClock } from '../virtual-clock.js';
 import type { Ledger } from './ledger.js';
@@ -120,12 +122,12 @@ export class LostQuorum {
   async #cutPower(): Promise<void> {
     const { site, random } = this;
     const node = random.pick(site.cluster.live());
-    await site.sleep(random.between(10, 120));
+    await site.clock.sleep(random.between(10, 120));
     if (node.lost) return;
     this.story.count('plan: a survivor loses power while it is applied');
     this.story.tell(`${node.id} loses power`);
     node.kill();
-    await site.sleep(300);
+    await site.clock.sleep(300);
     if (!node.lost) site.start(node);
   }
 
@@ -156,7 +158,12 @@ export class LostQuorum {
       const { id, store } = node;
       // The disk completes its operations on the clock of the machine's present process, which is now the CLI.
       node.clock = new NodeClock(cluster.time);
-      const options = { cluster: site.clusterId, node: id, env: site.env(), limits: cluster.storeLimits };
+      const options = {
+        cluster: site.clusterId,
+        node: id,
+        env: processEnv(cluster),
+        limits: cluster.storeLimits,
+      };
       stores.push(await driver.drive(NodeStore.open(store.disk, options)));
     }
     const plan = planRecovery(surveyStores(stores, [PLACEMENT_GROUP]), lost, this.random);

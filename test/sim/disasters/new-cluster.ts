@@ -1,16 +1,14 @@
 /** The ways back that make a new cluster: a restore of a snapshot, and a recovery from data directories or their images. */
+
 import { join } from 'node:path';
-import { type Chunk, readGroup } from '../../../src/ops/backup/group-file.js';
-import { readManifest } from '../../../src/ops/backup/manifest.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { MemoryDiskImage } from '../../../src/store/memory/memory-disk.js';
 import { CommandFailed } from '../../../src/text/command-failed.js';
 import type { SimNode } from '../cluster.js';
-import { recoverDirectories, restoreOnto } from '../recover.js';
+import { readSnapshot, recoverDirectories, restoreOnto } from '../recover.js';
 import { EPOCH_MS } from '../virtual-clock.js';
 import type { Buyers } from './buyers.js';
 import type { Ledger } from './ledger.js';
-import type { Services } from './services.js';
 import type { Site } from './site.js';
 import { attempt, type Story } from './story.js';
 import { MAIN_RUNS } from './timetable.js';
@@ -28,7 +26,6 @@ export class NewCluster {
 
   constructor(
     private readonly site: Site,
-    private readonly services: Services | undefined,
     private readonly buyers: Buyers,
     private readonly ledger: Ledger,
     private readonly story: Story,
@@ -58,13 +55,7 @@ export class NewCluster {
   async fromSnapshot(): Promise<void> {
     const { cluster } = this.site;
     const { directory, atMs } = this.#snapshot!;
-    const manifest = readManifest(directory);
-    const files = new Map<number, Chunk[]>();
-    for (const saved of manifest.groups) {
-      const chunks: Chunk[] = [];
-      for await (const chunk of readGroup(directory, saved)) chunks.push(chunk);
-      files.set(saved.group, chunks);
-    }
+    const { manifest, files } = await readSnapshot(directory);
     await this.#replace('a restore', async (clusterId) => {
       this.ledger.beforeRestore(atMs);
       const nodes = this.site.intact;
@@ -114,7 +105,7 @@ export class NewCluster {
     site.cluster.network.heal();
     await buyers.stop();
     const old = buyers.clients[0]!;
-    await this.services?.stop();
+    await site.killServices();
     this.onReplace?.();
     this.formerly.push(site.clusterId);
     await restore(`sim-${this.formerly.length}`);
@@ -124,7 +115,7 @@ export class NewCluster {
     if (!(read instanceof RailkvError))
       story.fail('OldClientsAreRefused', 'a client of the former cluster reads from the new one');
     else story.count(`a client of the former cluster gets ${read.reason}`);
-    await this.services?.start(this.formerly);
+    await site.startAnyServices(this.formerly);
     await buyers.connect();
     buyers.start();
     this.onStep?.('before the reconciliation');

@@ -121,8 +121,8 @@ export class Operator {
     const { site, lostQuorum } = this.parts;
     const isVerified = await lostQuorum.verify();
     const isHealthy = isVerified && steps.length === 0;
-    if (isVerified && site.services !== undefined && !this.#isReconciled) await this.#reconcile(isHealthy);
-    if (isVerified && steps.some(({ action }) => action === 'resume-sales') && site.services === undefined)
+    if (isVerified && site.takesPayments && !this.#isReconciled) await this.#reconcile(isHealthy);
+    if (isVerified && steps.some(({ action }) => action === 'resume-sales') && !site.takesPayments)
       await this.#resumeSales();
     const dead = steps.flatMap(({ action, nodes }) => (action === 'declare-lost' ? nodes : []));
     for (const id of new Set(dead)) {
@@ -140,7 +140,7 @@ export class Operator {
       if (code !== 0) this.#complaint = text;
       return false;
     }
-    return isHealthy && isComplete && (site.services === undefined || this.#isReconciled);
+    return isHealthy && isComplete && (!site.takesPayments || this.#isReconciled);
   }
 
   /** @param acceptsDifferences whether the remaining differences are left open, because no group can be their cause any more */

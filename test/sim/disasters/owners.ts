@@ -24,7 +24,7 @@ function overlapOf(cluster: Cluster): string | undefined {
 
 /** Compares the ranges of the leaders for as long as the simulation runs. */
 export async function watchRanges(site: Site, story: Story): Promise<never> {
-  for (let checks = 0; ; await site.sleep(CHECK_MS)) {
+  for (let checks = 0; ; await site.clock.sleep(CHECK_MS)) {
     const overlap = overlapOf(site.cluster);
     checks = overlap === undefined ? 0 : checks + 1;
     if (overlap !== undefined && checks >= CHECKS_MAX) story.fail('OneGroupPerKey', overlap);

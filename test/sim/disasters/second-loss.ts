@@ -42,7 +42,7 @@ export class SecondLoss {
     const [step, fromMs, toMs] = this.random.pick(STEPS);
     this.#noticedMs = Number.POSITIVE_INFINITY;
     const strike = (): void => this.#strike(victim, `a recovery, ${step}`);
-    this.story.spawn(this.site.sleep(this.random.between(fromMs, toMs)).then(strike));
+    this.story.spawn(this.site.clock.sleep(this.random.between(fromMs, toMs)).then(strike));
   }
 
   /** Call it at each step of a restore. */

@@ -1,49 +1,38 @@
 /** The machines of the disaster simulation, and the ways in which people reach them: the SDK and the CLI. */
-import { runCli } from '../../../src/cli/program.js';
-import { FakeTerminal } from '../../../src/cli/testing/fakes.js';
-import type { ClientTransport } from '../../../src/client/client-transport.js';
-import type { RailkvClient } from '../../../src/client/index.js';
-import { type Env, silentLogger } from '../../../src/env/env.js';
-import { VERSIONS } from '../../../src/proto/versions.js';
-import { CLUSTER_NAME, SimClientTransport } from '../client-transport.js';
-import type { Cluster, SimNode } from '../cluster.js';
-import { connectOver } from '../connect-over.js';
-import { ServicesTransport, type SimServices } from '../services-transport.js';
-import { TimeDriver } from '../time-driver.js';
-import { NodeClock } from '../virtual-clock.js';
-import type { Story } from './story.js';
 
-export interface CommandResult<Json> {
-  readonly code: number;
-  /** The result, or the error if the command failed. */
-  readonly json: Partial<Json> & { readonly error?: { readonly reason: string; readonly message: string } };
-  readonly text: string;
-}
+import type { RailkvClient } from '../../../src/client/index.js';
+import { readRules } from '../../../src/railway/sales/rules/rules.js';
+import { CLUSTER_NAME } from '../client-transport.js';
+import type { Cluster, SimNode } from '../cluster.js';
+import { joinRequest } from '../cluster.js';
+import { flatFares } from '../order-services.js';
+import { type CommandResult, SimSite } from '../site/site.js';
+import type { Story } from './story.js';
 
 const POLL_MS = 250;
 
-export class Site {
-  readonly driver: TimeDriver;
-  readonly clock: NodeClock;
-  /** Returns a process of the services. It is set only in a cluster that takes payments. */
-  services: (() => SimServices) | undefined;
+export const FARE = 55_300;
+const TARIFF = { fares: flatFares(FARE), rules: readRules('{ timezone: UTC }', 'rules.yaml') };
+
+/** Neither the services nor the bank are lost in a disaster. */
+export class Site extends SimSite {
   /** The ids of all nodes that have asked to join, including those whose machine never started. */
   readonly ids: string[];
   #shutdowns = 0;
 
   /** @param check throws if a task in the background has found a violation */
   constructor(
-    readonly cluster: Cluster,
+    cluster: Cluster,
     private readonly story: Story,
     private readonly check: () => void,
+    readonly takesPayments: boolean,
   ) {
-    this.driver = new TimeDriver(cluster.time);
-    this.clock = new NodeClock(cluster.time);
+    super(cluster);
     this.ids = cluster.nodes.map(({ id }) => id);
   }
 
-  get clusterId(): string {
-    return this.cluster.nodes[0]!.config.clusterId;
+  protected override get seeds(): string[] {
+    return [...this.intact.map(({ address }) => address), CLUSTER_NAME];
   }
 
   /** The machines that still have their disks, whether they run or not. */
@@ -55,11 +44,6 @@ export class Site {
   async wait(ms: number): Promise<void> {
     await this.cluster.run(ms);
     this.check();
-  }
-
-  /** Pauses a task in the background. */
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.clock.after(ms, resolve));
   }
 
   /** Lets time pass until `missing` returns nothing, and fails with its last text if that takes too long. */
@@ -75,50 +59,24 @@ export class Site {
     }
   }
 
-  env(clock = new NodeClock(this.cluster.time)): Env {
-    const fatal = (reason: string, cause?: unknown): never => {
-      throw new Error(reason, { cause });
-    };
-    return { clock, random: this.cluster.random.fork(), log: silentLogger, fatal };
+  /** Starts the services if the cluster takes payments. */
+  async startAnyServices(formerly: readonly string[] = []): Promise<void> {
+    if (this.takesPayments) await this.startServices({ formerly, tariff: () => TARIFF });
   }
 
-  /** Connects a client to the nodes. Its calls do not let time pass. */
-  connect(caller: string, env = this.env()): Promise<RailkvClient> {
-    return this.#dial(new SimClientTransport(this.cluster), caller, env);
-  }
-
-  /** Like `connect`, but the client reaches the services too. */
   connectWithServices(caller: string): Promise<RailkvClient> {
-    const { services, cluster } = this;
-    if (services === undefined) return this.connect(caller);
-    const transport = new ServicesTransport(cluster, { id: caller, role: 'operator' }, services);
-    return this.#dial(transport, caller, this.env());
-  }
-
-  #dial(transport: ClientTransport, caller: string, env: Env): Promise<RailkvClient> {
-    const seeds = [...this.intact.map(({ address }) => address), CLUSTER_NAME];
-    return this.driver.drive(connectOver(transport, env, { seeds, caller }));
+    return this.connect(caller, this.takesPayments ? { services: this.nextProcess } : {});
   }
 
   /** Runs a command of the CLI as a new process, which is given the addresses of all intact machines. */
   async cli<Json>(...args: string[]): Promise<CommandResult<Json>> {
-    const terminal = Object.assign(new FakeTerminal(), {
-      env: { RAILKV_CLUSTER: this.intact.map(({ address }) => address).join() },
-      now: () => Math.floor(this.clock.wallMs()),
-      pause: (ms: number) => this.driver.sleep(ms),
-    });
-    const connect = async () => this.driver.client(await this.connectWithServices('operator'));
-    const host = { terminal, connect, defaultCaller: () => 'operator', version: 'sim', main: '' };
-    const code = await runCli([...args, '-o', 'json'], host);
-    this.check();
-    const text = `${terminal.stdout}${terminal.stderr}`.replaceAll(/\s+/g, ' ');
-    // A path differs between two runs of a seed, so only its last part is recorded.
-    const command = `railkv ${args.map((arg) => arg.replace(/^\/.*\//, '')).join(' ')}`;
-    if (terminal.stdout === '') throw new Error(`${command} printed no result: ${text}`);
-    const json: CommandResult<Json>['json'] = JSON.parse(terminal.stdout);
+    const env = { RAILKV_CLUSTER: this.intact.map(({ address }) => address).join() };
+    const connect = () => this.connectWithServices('operator');
+    const result = await this.command<Json>(args, { env, caller: 'operator', connect }).finally(this.check);
+    const { command, code, json } = result;
     if (args[0] !== 'status')
       this.story.tell(`${command}: exit code ${code}${json.error ? `, ${json.error.reason}` : ''}`);
-    return { code, json, text };
+    return result;
   }
 
   /** Starts a node's process in the background. */
@@ -152,26 +110,11 @@ export class Site {
   async join(client: RailkvClient): Promise<void> {
     const nodeId = `n${this.ids.length + 1}`;
     this.ids.push(nodeId);
-    const own = {
-      nodeId,
-      peerAddress: `${nodeId}:7100`,
-      clientAddress: `${nodeId}:7200`,
-      labels: { zone: `zone-${nodeId}` },
-    };
+    const asked = joinRequest(nodeId);
     const { clusterId, cluster } = this;
     const shutdowns = this.#shutdowns;
-    const asked = { ...own, version: 'sim', level: VERSIONS.level, joinId: `join-${nodeId}` };
     const { nodes } = await client.operations.join(clusterId, asked, { timeoutMs: 10_000 });
-    const others = nodes
-      .filter((each) => each.nodeId !== nodeId)
-      .map((each) => ({
-        nodeId: each.nodeId ?? '',
-        peerAddress: each.peerAddress ?? '',
-        clientAddress: each.clientAddress ?? '',
-        labels: { ...each.labels },
-        placement: each.placement ?? false,
-      }));
-    const node = cluster.machine({ ...own, placement: false }, others);
+    const node = cluster.machine(asked, nodes);
     await node.init();
     if (this.#shutdowns !== shutdowns) return;
     cluster.nodes.push(node);

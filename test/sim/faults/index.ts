@@ -18,7 +18,7 @@ import * as traffic from './traffic.js';
 import { upgrade } from './versions.js';
 import * as weather from './weather.js';
 
-/** The faults of `disaster.ts` and `steady-faults.ts` are not listed, because they run after all other faults have ended. */
+/** The faults of `disasters/after-faults.ts` and `steady-faults.ts` are not listed, because they run after all other faults have ended. */
 export const FAULTS: Readonly<Record<Exclude<FaultKind, LateFaultKind>, Begin>> = {
   ...weather,
   ...partitions,

@@ -95,7 +95,7 @@ class AdviceScene extends Scene {
     while (this.#isBuying) {
       this.#noteHosts();
       await this.#attempts.sdk(group, 3_000);
-      await new Promise<void>((resume) => time.at(time.nowMs + 2_500, resume));
+      await time.sleep(2_500);
     }
   }
 

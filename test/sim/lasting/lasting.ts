@@ -164,7 +164,7 @@ class LastingScene extends Scene {
     const { time } = this.#cluster;
     while (this.#isBusy) {
       await this.#attempts.sdk(group, 3_000);
-      await new Promise<void>((resume) => time.at(time.nowMs + 700, resume));
+      await time.sleep(700);
     }
   }
 

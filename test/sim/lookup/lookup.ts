@@ -6,10 +6,9 @@
  * - RunIsFound: the staff site, the console, the shop and the CLI list the run.
  * - OwnRunIsCancelled: a dispatcher who types the train and its day of departure, and follows the advice, cancels exactly that run.
  */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCli } from '../../../src/cli/program.js';
-import { FakeTerminal } from '../../../src/cli/testing/fakes.js';
 import type { Order } from '../../../src/client/index.js';
 import { offerIdOf, orderIdOf } from '../../../src/railway/sales/ids.js';
 import { readTemplates } from '../../../src/railway/services/main/template-files.js';
@@ -20,12 +19,9 @@ import { readTimetable } from '../../../src/railway/timetable/read-timetable.js'
 import { DEFAULTS, type FeedFiles, writeFeed } from '../../../src/railway/timetable/testing/feeds.js';
 import { consoleApp } from '../../../src/railway/web/console/app.js';
 import { ClusterPoller } from '../../../src/railway/web/console/poller.js';
-import { StaffSessions } from '../../../src/railway/web/identity/staff-sessions.js';
-import { TokenClients } from '../../../src/railway/web/identity/token-clients.js';
 import { shopApp } from '../../../src/railway/web/shop/app.js';
 import { Visitor } from '../../../src/railway/web/shop/testing/visitor.js';
-import { staffApp } from '../../../src/railway/web/staff/app.js';
-import { headerIdentity, type SimGateway, simGateway } from '../../web/sim-gateway.js';
+import { clerkOf, headerIdentity, type SimGateway, simGateway } from '../../web/sim-gateway.js';
 import { projectRoot } from '../planted/project-root.js';
 import { SeededRandom } from '../seeded-random.js';
 import type { Failure } from '../simulation.js';
@@ -116,21 +112,8 @@ class Desk {
   ) {}
 
   static async open(sim: SimGateway): Promise<Desk> {
-    const { gateway, barcodes } = sim;
-    const sessions = new StaffSessions(gateway, {
-      sessionKeys: ['key'],
-      defaultBuyer: '',
-      verifyToken: (caller) => ({
-        caller,
-        role: 'operator',
-        issuedMs: 0,
-        cluster: 'test',
-        expiresMs: Number.POSITIVE_INFINITY,
-      }),
-    });
-    const clients = new TokenClients(async () => gateway.railkv, gateway.clock);
-    const staff = await new Visitor(staffApp({ gateway, sessions, clients, barcodes })).open('/en/sign-in');
-    await staff.press('Sign in', { token: 'clerk' });
+    const { gateway } = sim;
+    const staff = await clerkOf(sim);
     const ofOperator = { ...gateway, railkv: sim.railway };
     const poller = new ClusterPoller(ofOperator);
     poller.start();
@@ -258,10 +241,7 @@ class Desk {
   }
 
   async #cli(...args: string[]): Promise<string> {
-    const { railway, gateway, sleep } = this.sim;
-    const terminal = Object.assign(new FakeTerminal(), { now: () => gateway.clock.wallMs(), pause: sleep });
-    const connect = async (): Promise<typeof railway> => ({ ...railway, close: async () => {} });
-    await runCli(args, { terminal, connect, defaultCaller: () => 'railway', version: 'sim', main: '' });
-    return terminal.stdout + terminal.stderr;
+    const { out, err } = await this.sim.cli(args, this.sim.railway);
+    return out + err;
   }
 }

@@ -3,9 +3,10 @@
 import { formatOrderReference, type Offer, type Order, RailkvError } from '../../../src/client/index.js';
 import type { CardName } from '../../../src/railway/services/payments/sandbox/cards.js';
 import type { SeededRandom } from '../seeded-random.js';
+import { BARCODES } from '../site/barcodes.js';
 import { type Diary, ensure } from './diary.js';
 import { checkMessages, isDisrupted, whyFree } from './entitlements.js';
-import { BARCODES, type Installation } from './installation.js';
+import type { Installation } from './installation.js';
 import { dateOf, fareOf, type Journey, LAST_STOP } from './trains.js';
 
 const BUYERS = 8;

@@ -74,7 +74,7 @@ export async function simulateRailway(seed: number): Promise<RailwayOutcome> {
   figures.simulatedMs = site.cluster.time.nowMs;
   figures.happened = diary.counts;
   figures.sales = diary.counts.sale ?? 0;
-  const shape = `a feed ${feed.hasNumbers ? 'with' : 'without'} train numbers, sales mode ${site.sales}, service processes: ${site.processes}`;
+  const shape = `a feed ${feed.hasNumbers ? 'with' : 'without'} train numbers, sales mode ${site.sales}, service processes: ${site.processCount}`;
   return { hash: diary.hash, figures, failure, shape, diary: diary.lines };
 }
 

@@ -14,7 +14,7 @@ import { inRange, plainKey, runKey } from '../../../src/proto/keys.js';
 import { DAY_MS } from '../../../src/rules/dates.js';
 import { changeGroup, move } from '../change-group.js';
 import type { Cluster } from '../cluster.js';
-import { crash } from '../crashing-client.js';
+import { crash } from '../connect-over.js';
 import { Scene, type SceneResult } from '../scene.js';
 import { connect } from '../split-world.js';
 import { trainOnSale } from '../train-on-sale.js';

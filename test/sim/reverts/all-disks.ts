@@ -89,7 +89,7 @@ export class AllDisksScene extends Scene {
     const { time } = this.#cluster;
     while (this.#selling) {
       await this.#buy(client, random.pick(TRAINS), 1_500).then((sold) => this.#sold.push(sold), unlessRailkv);
-      await new Promise<void>((resume) => time.at(time.nowMs + random.between(50, 200), resume));
+      await time.sleep(random.between(50, 200));
     }
   }
 

@@ -80,7 +80,7 @@ class RevertScene extends Scene {
       const order = { offer: OFFER, class: 'second', passengers: [`p${turn}`], timeoutMs: 1_500 };
       await client.tickets.buy(order).then((sold) => this.#sold.push(sold), unlessRailkv);
       const pauseMs = random.chance(0.02) ? 3_000 : random.between(20, 200);
-      await new Promise<void>((resume) => time.at(time.nowMs + pauseMs, resume));
+      await time.sleep(pauseMs);
     }
   }
 

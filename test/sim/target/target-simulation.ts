@@ -243,7 +243,7 @@ class TargetSimulation implements TargetOutcome {
   }
 
   #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#clock.after(ms, resolve));
+    return this.#clock.sleep(ms);
   }
 
   #note(event: string): void {

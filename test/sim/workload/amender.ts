@@ -2,12 +2,14 @@
  * Publishes trains of its own, fills them, and then delays, suspends, amends, backdates and cancels them while their orders are being paid, confirmed and refunded.
  * It makes no assertions and ignores failures, because the checker `AmendedRuns` judges every entry of the log.
  */
+
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Amendment } from '../../../src/client/types/amendment-requests.js';
 import type { Order, RunDetail, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
 import { ENTRY_ADJUSTS_MAX } from '../../../src/store/tickets/limits.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
+import { Actor } from './actor.js';
 import { CLASS, DATES, LINES, planOf, SEGMENTS, stationOf } from './timetable.js';
 import { attempt, pause } from './until-done.js';
 
@@ -15,28 +17,20 @@ const FARE = 100;
 const OPTIONS = { timeoutMs: 5_000 };
 const TRAINS_MAX = 4;
 
-export class Amender {
-  #winding = false;
+export class Amender extends Actor {
   #passengers = 0;
-  done = false;
 
   constructor(
-    private readonly world: World,
-    private readonly random: SeededRandom,
+    world: World,
+    random: SeededRandom,
     private readonly hasPrices: boolean,
-  ) {}
-
-  start(): void {
-    void this.#run();
+  ) {
+    super(world, random);
   }
 
-  wind(): void {
-    this.#winding = true;
-  }
-
-  async #run(): Promise<void> {
+  protected async run(): Promise<void> {
     const client = await this.world.connect('amender');
-    for (let train = 1; train <= TRAINS_MAX && !this.#winding; train += 1) {
+    for (let train = 1; train <= TRAINS_MAX && !this.winding; train += 1) {
       // The orders must outnumber what one entry can adjust, or the pass that adjusts them cannot be interrupted.
       const orders = train === 1 && this.random.chance(0.5) ? ENTRY_ADJUSTS_MAX + 40 : 8;
       await this.#operate(client, { line: LINES[0] ?? '', train: `A${train}`, date: DATES[0] }, orders);
@@ -50,7 +44,7 @@ export class Amender {
     await attempt(client.tickets.publish(plan, OPTIONS));
     const bought = await Promise.all(Array.from({ length: count }, () => this.#buy(client, run)));
     const orders = bought.filter((order) => order !== undefined);
-    for (let turn = random.between(2, 5); turn > 0 && !this.#winding; turn -= 1) {
+    for (let turn = random.between(2, 5); turn > 0 && !this.winding; turn -= 1) {
       await pause(this.world, random.between(0, 2_000));
       const present = await attempt(client.tickets.run(run, OPTIONS));
       if (present === undefined) continue;

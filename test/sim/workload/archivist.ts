@@ -14,8 +14,7 @@ import type { ArchiveWriter } from '../../../src/ops/backup/archive-files.js';
 import { archiveRuns, departedRuns } from '../../../src/ops/backup/archiver.js';
 import { addDays, DAY_MS } from '../../../src/rules/dates.js';
 import { SEAL_AFTER_MS } from '../../../src/rules/trains/run-limits.js';
-import type { SeededRandom } from '../seeded-random.js';
-import type { World } from '../world.js';
+import { Actor } from './actor.js';
 import { CLASS, LINES, planOf, SEGMENTS, stationOf } from './timetable.js';
 import { attempt, pause, reasonOf, untilDone } from './until-done.js';
 
@@ -29,30 +28,15 @@ const RUNS_MAX = 4;
 const LATER_S = (7 * DAY_MS) / 1_000;
 const NEVER_HAPPENED = new Set(['never', 'ORDER_NOT_FOUND', 'RUN_NOT_FOUND']);
 
-export class Archivist {
-  #winding = false;
+export class Archivist extends Actor {
   /** The references of the acknowledged orders, and of those in the archive. */
   readonly #sold: string[] = [];
   readonly #archived = new Set<string>();
-  done = false;
 
-  constructor(
-    private readonly world: World,
-    private readonly random: SeededRandom,
-  ) {}
-
-  start(): void {
-    void this.#run();
-  }
-
-  wind(): void {
-    this.#winding = true;
-  }
-
-  async #run(): Promise<void> {
+  protected async run(): Promise<void> {
     const { world, random } = this;
     const client = await world.connect('archivist');
-    for (let turn = 0; !this.#winding; turn += 1) {
+    for (let turn = 0; !this.winding; turn += 1) {
       const run = { line: random.pick(LINES), train: random.pick(TRAINS), date: addDays(FIRST_DATE, turn) };
       if (turn < RUNS_MAX) await this.#operate(client, run);
       await pause(world, random.between(200, 2_000));

@@ -3,10 +3,10 @@
  * duplicate and late ones and those that follow a cancellation. In the end no payment may be open and no refund pending, and each
  * order must record its payments to the cent.
  */
+
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Order } from '../../../src/client/types/ticket-types.js';
-import type { SeededRandom } from '../seeded-random.js';
-import type { World } from '../world.js';
+import { Actor } from './actor.js';
 import { CLASS, LINES, planOf, SEGMENTS, stationOf } from './timetable.js';
 import { pause, untilCertain, untilDone } from './until-done.js';
 
@@ -32,30 +32,15 @@ function owes({ money }: Order): boolean {
   );
 }
 
-export class Cashier {
+export class Cashier extends Actor {
   readonly #sold: Sold[] = [];
-  #winding = false;
-  done = false;
 
-  constructor(
-    private readonly world: World,
-    private readonly random: SeededRandom,
-  ) {}
-
-  start(): void {
-    void this.#run();
-  }
-
-  wind(): void {
-    this.#winding = true;
-  }
-
-  async #run(): Promise<void> {
+  protected async run(): Promise<void> {
     const client = await this.world.connect(CASHIER);
     const run = { line: LINES[0] ?? '', train: 'P1', date: '2026-12-20' };
     const plan = planOf(run, 3);
     await untilDone(this.world, () => client.tickets.publish(plan, { timeoutMs: TIMEOUT_MS }));
-    for (let n = 1; !this.#winding; n += 1) {
+    for (let n = 1; !this.winding; n += 1) {
       await pause(this.world, this.random.between(0, 1_500));
       const sold = await this.#hold(client, run, n);
       if (sold !== undefined) await this.#live(client, sold);

@@ -15,7 +15,7 @@ import type {
   KvTxnResult,
 } from '../../../src/client/kv/kv-types.js';
 import { TTL_MS_MIN, tagOf } from '../../../src/proto/kv-txn.js';
-import { crash } from '../crashing-client.js';
+import { crash } from '../connect-over.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import type { Recorder } from './recorder.js';

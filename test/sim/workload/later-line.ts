@@ -3,33 +3,17 @@
  * - OnlyRegisteredLines: a request gets LINE_NOT_FOUND before its line is registered, and never afterwards.
  * - CursorsOutliveNeighbours: the cursor of the new line, which removes no order, stays valid while `Archivist` retires other runs.
  */
+
 import type { RailkvClient } from '../../../src/client/api.js';
 import { readFeed } from '../read-feed.js';
-import type { SeededRandom } from '../seeded-random.js';
-import type { World } from '../world.js';
+import { Actor } from './actor.js';
 import { CLASS, LATER_RUN, MISTYPED_LINE, planOf, SEGMENTS, stationOf } from './timetable.js';
 import { attempt, pause, reasonOf, untilDone } from './until-done.js';
 
 const OPTIONS = { timeoutMs: 3_000 };
 
-export class LaterLine {
-  #winding = false;
-  done = false;
-
-  constructor(
-    private readonly world: World,
-    private readonly random: SeededRandom,
-  ) {}
-
-  start(): void {
-    void this.#run();
-  }
-
-  wind(): void {
-    this.#winding = true;
-  }
-
-  async #run(): Promise<void> {
+export class LaterLine extends Actor {
+  protected async run(): Promise<void> {
     const { world, random } = this;
     const client = await world.connect('newcomer');
     const { tickets, staff } = client;
@@ -47,7 +31,7 @@ export class LaterLine {
       cursor ??= read?.cursor;
       await this.#expectUnknown(MISTYPED_LINE, this.#mistype(client));
       await pause(world, random.between(200, 1_500));
-    } while (!this.#winding);
+    } while (!this.winding);
     this.done = true;
   }
 

@@ -7,6 +7,7 @@
  * - LinksConserveMoney: the orders together have exactly what the buyer paid, and a primary exists while its payment is in use.
  * - LinksSettle: no hold and no pending link is left.
  */
+
 import type {
   LinkKind,
   LinkRequest,
@@ -19,6 +20,7 @@ import { payerLink } from '../../../src/rules/orders/order-links.js';
 import { formatOrderReference } from '../../../src/rules/orders/order-reference.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
+import { Actor } from './actor.js';
 import { CLASS, LINKED_BUYER, LINKED_RUNS, planOf, SEGMENTS, stationOf } from './timetable.js';
 import { attempt, pause, untilCertain, untilDone } from './until-done.js';
 
@@ -29,24 +31,8 @@ const LOWER_FARE = 60;
 /** A booking must settle within this many rounds of outbox tasks after its primary has decided. */
 const ROUNDS_MAX = 3;
 
-export class LinkedBookings {
-  #winding = false;
-  done = false;
-
-  constructor(
-    private readonly world: World,
-    private readonly random: SeededRandom,
-  ) {}
-
-  start(): void {
-    void this.#run();
-  }
-
-  wind(): void {
-    this.#winding = true;
-  }
-
-  async #run(): Promise<void> {
+export class LinkedBookings extends Actor {
+  protected async run(): Promise<void> {
     const { world } = this;
     const client = await world.connect(LINKED_BUYER);
     for (const run of LINKED_RUNS)
@@ -57,7 +43,7 @@ export class LinkedBookings {
 
   async #book(client: RailkvClient, buyer: number): Promise<void> {
     const { world, random } = this;
-    for (let turn = 0; !this.#winding; turn += 1) {
+    for (let turn = 0; !this.winding; turn += 1) {
       const name = `b${buyer}-${turn}`;
       const untilMs = Math.round(world.wallMs) + random.between(500, 3_000);
       const block = {

@@ -2,6 +2,7 @@
  * One simulated client. It randomly buys, holds, confirms, cancels, refunds, repeats and retries at other nodes, and remembers
  * the unknown outcomes that it must resolve.
  */
+
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { ReadLevel } from '../../../src/client/call-options.js';
 import type { Order, RunKey } from '../../../src/client/types/ticket-types.js';
@@ -11,6 +12,7 @@ import { keyScope, type Operation, type Outcome, runScope } from './operation.js
 import { hotKey, STOCK_KEYS } from './plain-keys.js';
 import type { Ended, Recorder } from './recorder.js';
 import { CLASS, SEGMENTS, stationOf, type Train } from './timetable.js';
+import { pause } from './until-done.js';
 
 type Buy = Extract<Operation, { type: 'buy' }>;
 
@@ -117,7 +119,7 @@ export class Passenger {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.world.after(ms, resolve));
+    return pause(this.world, ms);
   }
 
   #act(): Promise<unknown> {

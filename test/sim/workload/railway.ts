@@ -2,6 +2,7 @@
  * The workload of a simulation: a railway that registers, publishes, amends, archives, closes and opens sales, passengers who
  * compete for its seats, and counters. The seed determines its intensity.
  */
+
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Workload, World } from '../world.js';
@@ -20,7 +21,7 @@ import { HOT_KEYS_MAX, putStock } from './plain-keys.js';
 import { Recorder } from './recorder.js';
 import { LATER_RUN, registrations, type Train, trains } from './timetable.js';
 import { TypedCallers } from './typed-callers.js';
-import { untilDone } from './until-done.js';
+import { pause, untilDone } from './until-done.js';
 
 const RAILWAY = 'railway';
 
@@ -208,7 +209,7 @@ export class Railway implements Workload {
   ): Promise<void> {
     this.#operating = true;
     for (let turn = 1; !this.#winding; turn += 1) {
-      await new Promise<void>((resolve) => world.after(random.between(500, 4_000), resolve));
+      await pause(world, random.between(500, 4_000));
       const { run } = random.pick(timetable).plan;
       for (const open of [false, true]) {
         let outcome = '';
@@ -225,7 +226,7 @@ export class Railway implements Workload {
           // After a group's time was set back, only an id that the SDK generates is known not to have been sent before.
           if (outcome === 'REQUEST_EXPIRED') requestId = undefined;
           else if (fresh) requestId = `sale-${turn}-${open}-${attempt}`;
-          await new Promise<void>((resolve) => world.after(200, resolve));
+          await pause(world, 200);
         }
       }
     }

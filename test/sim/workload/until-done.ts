@@ -15,7 +15,7 @@ export async function untilDone(world: World, call: () => Promise<unknown>): Pro
   }
 }
 
-export const pause = (world: World, ms: number): Promise<void> =>
+export const pause = (world: Pick<World, 'after'>, ms: number): Promise<void> =>
   new Promise((resolve) => world.after(ms, resolve));
 
 /** @returns undefined if the cluster refuses the call or does not respond */
