@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../src/client/testing/virtual-clock.js';
 import { PeriodicTask } from '../src/env/periodic-task.js';
+import { sleep } from '../src/env/sleep.js';
 
 /** A task whose rounds take 30 ms. */
 function slowTask(pauseMs: number | (() => number) = 10) {
@@ -8,7 +9,7 @@ function slowTask(pauseMs: number | (() => number) = 10) {
   const starts: number[] = [];
   const task = new PeriodicTask(clock, pauseMs, () => {
     starts.push(clock.monotonicMs());
-    return new Promise((resolve) => clock.after(30, resolve));
+    return sleep(clock, 30);
   });
   return { clock, starts, task };
 }

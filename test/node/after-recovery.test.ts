@@ -3,6 +3,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { endLosses, surveyLosses } from '../../src/client/admin/possible-losses.js';
 import type { RailkvClient, ReconcileOptions } from '../../src/client/index.js';
+import { sleep } from '../../src/env/sleep.js';
 import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { returnedBy } from '../../src/railway/services/payments/refund-coverage.js';
@@ -247,7 +248,7 @@ it('ending a loss includes the child of a later split, but no loss that the surv
   await expect(order('early', 'G5')).rejects.toMatchObject(STOPPED);
   const timing = {
     now: () => 0,
-    pause: (ms: number) => shop.clock.sleep(ms),
+    pause: (ms: number) => sleep(shop.clock, ms),
   };
   const ofLine = { ...survey, losses: survey.losses.filter((loss) => loss.group === group) };
   expect(await shop.finish(endLosses(shop.railkv, ofLine, true, timing))).toEqual([]);

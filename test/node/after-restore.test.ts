@@ -1,8 +1,10 @@
 /** Tests what a restored cluster holds back: its sales, the erasures that it must repeat, and the follower's cancellations. */
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { liftSalesStop } from '../../src/client/admin/sales-stop.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { silentLogger } from '../../src/env/env.js';
+import { sleep } from '../../src/env/sleep.js';
 import { type Manifest, writeManifest } from '../../src/ops/backup/manifest.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { contactKey } from '../../src/railway/services/contacts.js';
@@ -130,7 +132,7 @@ it.each([true, false])(
     const env = { clock, random: cluster.random.fork(), log: silentLogger };
     const clusters = { own: clusterId, formerly: [clusterId] }; // all simulated clusters have one id
     const erasures = new PendingErasures(railkv, clusters, env);
-    const pause = (ms: number) => clock.sleep(ms);
+    const pause = (ms: number) => sleep(clock, ms);
     const afterRestore = {
       erasures,
       liftSalesStop: (reason: string) => liftSalesStop(railkv, reason, pause),

@@ -1,6 +1,8 @@
 /** Tests amendments and sale times on three whole nodes, through the SDK and the order service. */
+
 import { afterEach, describe, expect, it } from 'vitest';
 import { planHash, type RunDetail } from '../../src/client/index.js';
+import { sleep } from '../../src/env/sleep.js';
 import { pb } from '../../src/proto/index.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
@@ -32,7 +34,7 @@ const reasonOf = (call: Promise<unknown>): Promise<string> =>
   );
 const buy = (passenger: string) =>
   shop.railkv.tickets.buy({ ...JOURNEY, train: RUN.train, class: 'second', passengers: [passenger] });
-const wait = (ms: number): Promise<void> => cluster.finish(shop.clock.sleep(ms));
+const wait = (ms: number): Promise<void> => cluster.finish(sleep(shop.clock, ms));
 
 async function adjusted(): Promise<RunDetail> {
   for (;;) {

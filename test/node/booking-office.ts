@@ -9,6 +9,7 @@ import type {
   RunKey,
   Trip,
 } from '../../src/client/index.js';
+import { sleep } from '../../src/env/sleep.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
@@ -116,7 +117,7 @@ export class BookingOffice {
   }
 
   pass(ms: number): Promise<void> {
-    return this.services.clock.sleep(ms);
+    return sleep(this.services.clock, ms);
   }
 
   /** Pays for an order, and returns it as it is then. */

@@ -1,7 +1,9 @@
 /** Tests the steps of a paid order on three whole nodes, and that an order which is passed along never overrules the store. */
+
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Queries } from '../../src/client/delivery/queries.js';
 import { RailkvError } from '../../src/client/index.js';
+import { sleep } from '../../src/env/sleep.js';
 import type { pb } from '../../src/proto/index.js';
 import { NEW_ORDER_MS, NEW_ORDERS_MAX } from '../../src/railway/services/new-orders.js';
 import { signedWebhook } from '../../src/railway/services/payments/sandbox/signature.js';
@@ -29,7 +31,7 @@ const begin = (at = shop): Promise<pb.PaymentWay.$Properties> =>
   done(at.payments.begin(ALICE, { reference }));
 const listed = async (): Promise<number | undefined> =>
   (await done(shop.orders.list(ALICE, {}, shop.byMs))).orders?.length;
-const sleep = (ms: number): Promise<void> => done(shop.clock.sleep(ms));
+const wait = (ms: number): Promise<void> => done(sleep(shop.clock, ms));
 
 /** Records the calls of `shop` to the store and the provider from now on. */
 function recordSteps(): string[] {
@@ -163,7 +165,7 @@ describe('a new order that its process remembers', () => {
   });
 
   it('is forgotten after a while', async () => {
-    for (let part = 0; part < 3; part += 1) await sleep(NEW_ORDER_MS / 3);
+    for (let part = 0; part < 3; part += 1) await wait(NEW_ORDER_MS / 3);
     expect(shop.payments.newOrders.take(reference, 'alice')).toBeUndefined();
   });
 

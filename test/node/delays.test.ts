@@ -1,5 +1,7 @@
 /** Tests delays, and the closing of a sale, on three whole nodes through the SDK. */
+
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { sleep } from '../../src/env/sleep.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -19,7 +21,7 @@ afterEach(() => cluster.shutDown());
 
 const read = () => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));
 const offers = async () => (await cluster.finish(shop.railkv.tickets.search(JOURNEY))).offers;
-const wait = (ms: number): Promise<void> => cluster.finish(shop.clock.sleep(ms));
+const wait = (ms: number): Promise<void> => cluster.finish(sleep(shop.clock, ms));
 const buy = (passenger: string) =>
   cluster.finish(
     shop.railkv.tickets.buy({ ...JOURNEY, train: RUN.train, class: 'second', passengers: [passenger] }),

@@ -1,5 +1,7 @@
 /** Tests snapshot transfers that the sender or a power cut interrupts. The receiver must keep the data that it had. */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { sleep } from '../../src/env/sleep.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
@@ -160,7 +162,7 @@ it.each(['stays away', 'is back at once'])(
       leader.kill();
       hasEnded = true;
       if (then === 'is back at once') void leader.start();
-      await behind.clock.sleep(200);
+      await sleep(behind.clock, 200);
     };
     const believed = new Set<string | undefined>();
     await cluster.until(() => hasEnded && !installs.isInstalling(group), 'it is in place');

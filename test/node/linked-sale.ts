@@ -1,4 +1,5 @@
 /** The fixture of the tests of linked payments: one buyer with three trains in different groups, and a payment service that can crash. */
+
 import { expect } from 'vitest';
 import {
   type LinkOptions,
@@ -9,6 +10,7 @@ import {
   type RunKey,
 } from '../../src/client/index.js';
 import type { Clock } from '../../src/env/env.js';
+import { sleep } from '../../src/env/sleep.js';
 import { findOrder } from '../../src/railway/sales/booking/read.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
@@ -102,7 +104,7 @@ export class Sale {
 
   run = (line: Line): RunKey => ({ line, train: this.name, date: '2026-12-02' });
   reference = (line: Line, key = 'o'): string => `${line}/${this.name}/2026-12-02/${key}`;
-  pass = (ms: number): Promise<void> => new Promise((resolve) => this.world.clock.after(ms, resolve));
+  pass = (ms: number): Promise<void> => sleep(this.world.clock, ms);
 
   /** Hides all orders so far from the service, as a new cluster would. The test then writes the orders of the snapshot. */
   loseStore(): void {

@@ -1,7 +1,9 @@
 /** The cut and the pins on simulated nodes. The tests of C1 to C5 arrange the race that each rule exists for. */
+
 import { afterEach, expect, it, vi } from 'vitest';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { sleep } from '../../src/env/sleep.js';
 import { LogGap, LogTail, type Positions, type Round } from '../../src/ops/backup/log/log-tail.js';
 import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -214,7 +216,7 @@ it("an exact point has every paid order in its buyer's list, although the plain 
   };
   const buying = buy();
   interceptMarks(async (node, isFirstPass, send) => {
-    if (isFirstPass && node === 'n1') await services.clock.sleep(60);
+    if (isFirstPass && node === 'n1') await sleep(services.clock, 60);
     return send();
   });
   expect((await round()).point).toBe('exact');

@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RailkvError, type RunKey } from '../../src/client/index.js';
+import { sleep } from '../../src/env/sleep.js';
 import type { pb } from '../../src/proto/index.js';
 import { DEFAULT_RULES } from '../../src/railway/sales/rules/rules.js';
 import { pageKey } from '../../src/railway/services/orders/list-page.js';
@@ -139,7 +140,7 @@ describe('an order', () => {
     await done(shop.railkv.ledger.paid(reference, paid, { buyer: 'alice' }));
     await done(shop.refund(reference, (await done(shop.quote(reference, ['ann']))).back ?? 0, ['ann']));
     await done(shop.place('k2', { holdMs: 1_000 }));
-    await done(shop.clock.sleep(5_000));
+    await done(sleep(shop.clock, 5_000));
     expect(['held', 'sold', 'expired', 'refunded'].map(counted)).toEqual([2, 1, 1, 0]);
     const traffic = await done(
       Promise.all(

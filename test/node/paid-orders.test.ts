@@ -3,9 +3,11 @@
  * end the bank must agree with the orders to the cent. All orders run concurrently, each with its own service. Every payment
  * provider must pass the same scenarios.
  */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Order, OutboxTask, RailkvClient, Subscription } from '../../src/client/index.js';
 import type { Clock } from '../../src/env/env.js';
+import { sleep } from '../../src/env/sleep.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { DifferenceBook } from '../../src/railway/services/payments/difference-book.js';
@@ -57,7 +59,7 @@ async function close(): Promise<void> {
   bank.close();
 }
 
-const pass = (ms: number): Promise<void> => clock.sleep(ms);
+const pass = (ms: number): Promise<void> => sleep(clock, ms);
 
 /** One order going through a scenario, together with the payment service that processes it. */
 class Passage {

@@ -1,7 +1,9 @@
 /** Tests the queue of a waiting room with two service processes, on virtual time and a key-value store in memory. */
+
 import { describe, expect, it } from 'vitest';
 import { passStanding, RailkvError, type Room, type RoomSettings } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { sleep } from '../../src/env/sleep.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { CLEAN_UP_AFTER_MS, Rooms, type RoomsStore } from '../../src/railway/services/rooms/rooms.js';
 import { orUnavailable } from '../../src/railway/services/rooms/unavailable.js';
@@ -44,7 +46,7 @@ class Scene {
   /** Each call to the store takes a few milliseconds before and after it takes effect. */
   #service(clock: NodeClock, seed: number): Rooms {
     const random = new SeededRandom(seed);
-    const pause = () => clock.sleep(1 + 4 * random.next());
+    const pause = () => sleep(clock, 1 + 4 * random.next());
     const remote =
       <Given extends unknown[], Result>(call: (...given: Given) => Promise<Result>) =>
       async (...given: Given): Promise<Result> => {
@@ -134,7 +136,7 @@ class Scene {
     end: () => unknown = () => {},
   ): Promise<void> {
     for (let second = 0; second < seconds; second += 1) {
-      const call = () => this.clocks[1].sleep(ms).then(end);
+      const call = () => sleep(this.clocks[1], ms).then(end);
       for (let at = 0; at < 10; at += 1) this.b[kind](`load${second}-${at}`, call).catch(() => {});
       await this.run(1_000);
     }

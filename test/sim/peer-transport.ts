@@ -2,6 +2,7 @@
  * The peer transport of simulated nodes. Frames and pulls cross the network as bytes. A handshake is instantaneous, because the
  * delay of frames already models its latency.
  */
+import { sleep } from '../../src/env/sleep.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
@@ -262,7 +263,7 @@ export class SimTransport implements PeerTransport {
   async #dial(node: string): Promise<SimTransport> {
     const end = this.#find(node);
     if (end === undefined || !this.live || this.network.isCut(node, this.nodeId)) {
-      await new Promise<void>((resolve) => this.clock.after(RESET_MS, resolve));
+      await sleep(this.clock, RESET_MS);
       throw unreachable(node);
     }
     const hello = this.network.checksPeers ? this.handlers.hello(node) : undefined;

@@ -7,6 +7,7 @@ import { recoveryToWire } from '../../src/client/admin/cluster.js';
 import { resumeRecovered } from '../../src/client/admin/possible-losses.js';
 import { liftSalesStop } from '../../src/client/admin/sales-stop.js';
 import { nodeStatusFrom } from '../../src/client/admin/status-results.js';
+import { sleep } from '../../src/env/sleep.js';
 import type { BackupJob } from '../../src/ops/backup/backup-job.js';
 import type { Chunk } from '../../src/ops/backup/group-file.js';
 import { encodeGroupFile } from '../../src/ops/backup/group-file.js';
@@ -95,7 +96,7 @@ export async function resumeSales(cluster: Cluster): Promise<void> {
   await cluster.run(1_000);
   const client = await connect(cluster, 'operator');
   const clock = new NodeClock(cluster.time);
-  const pause = (ms: number) => clock.sleep(ms);
+  const pause = (ms: number) => sleep(clock, ms);
   await cluster.finish(resumeRecovered(client, { now: () => clock.wallMs(), pause }));
   if (cluster.live().some(({ running }) => running.core.view.salesStopped))
     await cluster.finish(liftSalesStop(client, 'the lost tickets are entered', pause));

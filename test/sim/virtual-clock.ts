@@ -225,10 +225,6 @@ export class NodeClock implements Clock {
     return this.#elapsed + (this.time.nowMs - this.#since) * this.#rate;
   }
 
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.after(ms, resolve));
-  }
-
   after(delayMs: number, callback: () => void): Timer {
     return this.time.at(this.time.nowMs + Math.max(0, delayMs) / this.#rate, () =>
       this.runQueue.pass(callback),

@@ -1,4 +1,5 @@
 /** The console on a fake cluster of three nodes, whose state a test changes directly. Time passes only when the test advances it. */
+
 import { type FakeApis, fakeClient, runWith } from '../../src/cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../../src/cli/testing/samples.js';
 import {
@@ -13,6 +14,7 @@ import {
 } from '../../src/client/index.js';
 import { VirtualClock } from '../../src/client/testing/virtual-clock.js';
 import { silentLogger } from '../../src/env/env.js';
+import { sleep } from '../../src/env/sleep.js';
 import { pb } from '../../src/proto/index.js';
 import { lineKey, prefixEnd } from '../../src/proto/keys.js';
 import { consoleApp } from '../../src/railway/web/console/app.js';
@@ -258,7 +260,7 @@ export class FakeConsole {
             this.calls.push(String(name));
             const call = (): unknown => Reflect.apply(Reflect.get(target, name), target, parameters);
             if (this.delayMs === 0 || name === 'runs') return call();
-            return new Promise<void>((resolve) => this.clock.after(this.delayMs, resolve)).then(call);
+            return sleep(this.clock, this.delayMs).then(call);
           },
       });
     const apis = Object.entries(client).filter(([, api]) => typeof api === 'object');

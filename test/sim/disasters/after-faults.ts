@@ -2,7 +2,9 @@
  * The fault `lostQuorum`, which is a disaster in a cluster that has been through the faults and workloads of a general seed. So many
  * machines are lost during a sale that some groups cannot elect a leader, and a recovery follows.
  */
+
 import { resumeRecovered } from '../../../src/client/admin/possible-losses.js';
+import { sleep } from '../../../src/env/sleep.js';
 import { verifyRecovery } from '../../../src/ops/recovery/carry-out.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import { quorumSizes } from '../../../src/raft/quorum-sizes.js';
@@ -66,7 +68,7 @@ export class DisasterAfterFaults {
     await site.eventually('RecoveryIsApplied', 3 * WITHIN_MS, () => this.#recover(lost));
     await cluster.finish(machines.hurry());
     await cluster.finish(machines.replaceDead(random));
-    const timing = { now: () => site.clock.wallMs(), pause: (ms: number) => site.clock.sleep(ms) };
+    const timing = { now: () => site.clock.wallMs(), pause: (ms: number) => sleep(site.clock, ms) };
     await site.eventually('SaleGoesOn', WITHIN_MS, async () => {
       const result = await cluster.finish(attempt(resumeRecovered(admin, timing)));
       return result instanceof RailkvError ? `the sale is not resumed: ${result.message}` : undefined;

@@ -1,5 +1,7 @@
 /** Applications that buy tickets throughout a disaster. Each keeps its client, with the routes and the session that it has. */
+
 import { type Order, type RailkvClient, RailkvError, type RunKey } from '../../../src/client/index.js';
+import { sleep } from '../../../src/env/sleep.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { CLASS } from '../workload/timetable.js';
 import type { Ledger, Sale } from './ledger.js';
@@ -72,7 +74,7 @@ export class Buyers {
       if (sale instanceof RailkvError && sale.reason === 'UNKNOWN') this.unknown += 1;
       if (!(sale instanceof RailkvError) && this.site.takesPayments && random.chance(REFUND_CHANCE))
         await attempt(this.#refund(client, random.pick([...this.ledger.sales.values()])));
-      await this.site.clock.sleep(random.between(0, 2 * this.pauseMs));
+      await sleep(this.site.clock, random.between(0, 2 * this.pauseMs));
     }
   }
 
@@ -98,7 +100,7 @@ export class Buyers {
 
   async #pay(client: RailkvClient, reference: string, buyer: string): Promise<Order> {
     const { payment } = await client.orders.pay(reference, { buyer, ...CALL });
-    await this.site.clock.sleep(this.random.between(0, 100));
+    await sleep(this.site.clock, this.random.between(0, 100));
     await this.site.bank.pay(payment);
     return (await client.orders.get(reference, { buyer, ...CALL })).order;
   }

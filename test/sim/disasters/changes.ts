@@ -1,5 +1,7 @@
 /** The changes that an administrator makes before a disaster, and during which it strikes. */
+
 import type { RailkvClient } from '../../../src/client/index.js';
+import { sleep } from '../../../src/env/sleep.js';
 import { compareKeys, inRange, PLACEMENT_GROUP } from '../../../src/proto/keys.js';
 import type { GroupMeta } from '../../../src/store/state/group-meta.js';
 import { carriersOf, newestMetas } from '../members.js';
@@ -102,7 +104,7 @@ export class Changes {
   async #untilLed(group: number): Promise<void> {
     for (let waitedMs = 0; waitedMs < CALL.timeoutMs; waitedMs += 20) {
       if (this.site.cluster.leaderOf(group) !== undefined) return;
-      await this.site.clock.sleep(20);
+      await sleep(this.site.clock, 20);
     }
   }
 

@@ -1,6 +1,7 @@
 /** The commands of the procedure "Lost quorum" in docs/disasters.md. */
 
 import { join } from 'node:path';
+import { sleep } from '../../../src/env/sleep.js';
 import { applyToStores, surveyStores } from '../../../src/ops/recovery/offline.js';
 import { planRecovery } from '../../../src/ops/recovery/plan.js';
 import { readPlan, writePlan } from '../../../src/ops/recovery/plan-file.js';
@@ -122,12 +123,12 @@ export class LostQuorum {
   async #cutPower(): Promise<void> {
     const { site, random } = this;
     const node = random.pick(site.cluster.live());
-    await site.clock.sleep(random.between(10, 120));
+    await sleep(site.clock, random.between(10, 120));
     if (node.lost) return;
     this.story.count('plan: a survivor loses power while it is applied');
     this.story.tell(`${node.id} loses power`);
     node.kill();
-    await site.clock.sleep(300);
+    await sleep(site.clock, 300);
     if (!node.lost) site.start(node);
   }
 

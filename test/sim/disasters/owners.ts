@@ -1,4 +1,5 @@
 /** OneGroupPerKey: no key belongs to two groups that sell. */
+import { sleep } from '../../../src/env/sleep.js';
 import { PLACEMENT_GROUP } from '../../../src/proto/keys.js';
 import { overlaps } from '../../../src/rules/cluster/range-map.js';
 import type { Cluster } from '../cluster.js';
@@ -24,7 +25,7 @@ function overlapOf(cluster: Cluster): string | undefined {
 
 /** Compares the ranges of the leaders for as long as the simulation runs. */
 export async function watchRanges(site: Site, story: Story): Promise<never> {
-  for (let checks = 0; ; await site.clock.sleep(CHECK_MS)) {
+  for (let checks = 0; ; await sleep(site.clock, CHECK_MS)) {
     const overlap = overlapOf(site.cluster);
     checks = overlap === undefined ? 0 : checks + 1;
     if (overlap !== undefined && checks >= CHECKS_MAX) story.fail('OneGroupPerKey', overlap);

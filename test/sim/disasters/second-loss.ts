@@ -1,4 +1,5 @@
 /** Loses one more disk in the middle of a recovery or a restore, at most once in a disaster. */
+import { sleep } from '../../../src/env/sleep.js';
 import { PLACEMENT_GROUP } from '../../../src/proto/keys.js';
 import type { SimNode } from '../cluster.js';
 import type { SeededRandom } from '../seeded-random.js';
@@ -42,7 +43,7 @@ export class SecondLoss {
     const [step, fromMs, toMs] = this.random.pick(STEPS);
     this.#noticedMs = Number.POSITIVE_INFINITY;
     const strike = (): void => this.#strike(victim, `a recovery, ${step}`);
-    this.story.spawn(this.site.clock.sleep(this.random.between(fromMs, toMs)).then(strike));
+    this.story.spawn(sleep(this.site.clock, this.random.between(fromMs, toMs)).then(strike));
   }
 
   /** Call it at each step of a restore. */

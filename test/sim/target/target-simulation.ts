@@ -6,6 +6,7 @@
 import type { RailkvClient } from '../../../src/client/index.js';
 import { describe } from '../../../src/env/describe.js';
 import { silentLogger } from '../../../src/env/env.js';
+import { sleep } from '../../../src/env/sleep.js';
 import { periodsOf, readContents } from '../../../src/ops/backup/continuous/backup-contents.js';
 import type { BackupStore } from '../../../src/ops/backup/continuous/backup-store.js';
 import { replayInputOf } from '../../../src/ops/backup/continuous/point-snapshot.js';
@@ -243,7 +244,7 @@ class TargetSimulation implements TargetOutcome {
   }
 
   #sleep(ms: number): Promise<void> {
-    return this.#clock.sleep(ms);
+    return sleep(this.#clock, ms);
   }
 
   #note(event: string): void {

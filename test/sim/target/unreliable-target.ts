@@ -1,5 +1,7 @@
 /** One process's connection to the simulated target. It delays and thus reorders requests, loses requests and responses, and shuffles listings. */
+
 import type { Clock } from '../../../src/env/env.js';
+import { sleep } from '../../../src/env/sleep.js';
 import type { Listed } from '../../../src/ops/backup/continuous/target.js';
 import { MemoryTarget } from '../../../src/ops/backup/continuous/testing/memory-target.js';
 import type { SeededRandom } from '../seeded-random.js';
@@ -62,7 +64,7 @@ export class UnreliableTarget extends MemoryTarget {
   }
 
   async #travel(delayMsMax = this.random.chance(0.03) ? 800 : 30): Promise<void> {
-    await new Promise<void>((resolve) => this.clock.after(this.random.between(1, delayMsMax), resolve));
+    await sleep(this.clock, this.random.between(1, delayMsMax));
     if (this.random.chance(FAILURE_RATE)) throw new Error('the connection to the target broke');
   }
 }
