@@ -12,7 +12,7 @@ async function doctor(clusterLevel: number, text: string, ...more: string[]) {
   const config = join(temporaryFolder(), 'cluster.yaml');
   writeFileSync(config, text);
   const levels = { level: clusterLevel, clusterLevel };
-  return await runWith(['doctor', '--recheck', '0', '--config', config, ...more], {
+  return await runWith(['doctor', '--recheck', '0', '--cluster', 'a:1', '--config', config, ...more], {
     cluster: {
       describe: async () => sampleCluster,
       routes: async () => [],

@@ -169,7 +169,7 @@ describe('cluster.yaml', () => {
   it('accepts auto only for the cache, and rejects a cache size of 0', () => {
     expect(complaintsOf(yaml({ top: 'limits: { cache: auto }' }))).toEqual([]);
     expect(complaintsOf(yaml({ top: 'limits: { cache: 0B }' }))[0]).toMatch(/must be 16KiB to 256GiB, not/);
-    expect(complaintsOf(yaml({ top: 'limits: { answers: auto }' }))[0]).toMatch(/must be a size/);
+    expect(complaintsOf(yaml({ top: 'limits: { responseCache: auto }' }))[0]).toMatch(/must be a size/);
   });
 
   it('reports the allowed range of a limit', () => {
