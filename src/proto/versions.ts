@@ -16,7 +16,8 @@ const PROTOCOL = 7;
 // --- log entries ---
 
 /**
- * The entry formats of a ticket group (CommandEntry.format).
+ * The entry formats of a ticket group (CommandEntry.format). A format is a point in the history, and its name is only a label, so
+ * one format can bring unrelated changes. `entry-rules.ts`, `group-rules.ts` and `legacy/command-formats.ts` in `store/tickets/` name each.
  * - 1: commands, hold expiry and digest requests.
  * - 2: splits.
  * - 3: GetOutcome keeps the row of the queried request id for as long as a duplicate of that request may arrive.
@@ -43,17 +44,14 @@ const PROTOCOL = 7;
  * - 19: change fees can be refunded, a forced change is recorded, a wait follows new times, and a waitlist request outlives its dearest choice.
  * - 20: keys and waiters store their TTL, which restarts when the group's time is set back. A purchase can correct a hold.
  *   Stops store the train's display name, and the index of a line stores the opening times of its runs.
- *   It got no directory format, so release 0.6 opens such a directory, and exits when it reads the cluster level.
+ *   It has no directory format, so release 0.6 opens such a directory, and exits when it reads the cluster level.
  * - 21: a party gets the seats that are closest together, and the fit decides only among those.
  * - 22: seats on one side of an aisle are closer than seats that it divides, an order stores its seller, and a
  *   compare-and-set of a buyer's list leaves no request record.
  *   An entry can sweep the key tree, whose leaves are divided by the shortest separators.
- * - 23: the buyer of an order with a price is notified in every sales mode, an order that was paid stays until it is archived,
- *   a resend records the channels that still fail, and an offline check from before an undone check is not recorded.
- *   A suspension and its end give every live order a new revision, and a sold order that an amendment ends stays until it is archived.
- *   A hold can be extended, and an order stores its seller's own reference and amount. Replays and refusals show the order as it is now.
- *   A request id that the caller chose is recorded for a day, and a generated one expires at the time that it contains.
- *   The entries that expire holds write no event rows any more. One command can delete a page of plain keys.
+ * - 23: the format of level 32. It has the rules of `ROW_LEVEL_32`, which concern notifications, retention, request ids and answers,
+ *   and `keepsChecksUndone`. A hold can be extended, an order can have its seller's own reference and amount, a run can have a source,
+ *   and one command can delete a page of plain keys.
  * - 24: the format of level 33. The group writes its marker row.
  *
  * Every release writes format 1 for timers and digest points, and 2 or 10 for splits, so these numbers also name a kind of entry.
@@ -82,7 +80,7 @@ export const PARTIES_ENTRY_FORMAT = 21;
 export const AISLES_ENTRY_FORMAT = 22;
 export const SWEEPS_ENTRY_FORMAT = 22;
 export const LIST_SWAPS_ENTRY_FORMAT = 22;
-export const BOOKS_ENTRY_FORMAT = 23;
+export const LEVEL_32_ENTRY_FORMAT = 23;
 export const LEVEL_33_ENTRY_FORMAT = 24;
 /** The newest entry format that this program can apply. */
 export const ENTRY_FORMAT_MAX = 24;

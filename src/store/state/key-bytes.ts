@@ -48,8 +48,8 @@ export const ROW_DISRUPTIONS: RowKey = 'u';
 export const ROW_PARTIES: RowKey = 'p';
 /** The group keeps parties on one side of an aisle, and the separators of its key tree short. */
 export const ROW_AISLES: RowKey = 'a';
-/** The group notifies the buyer of an order with a price in every sales mode, and keeps a paid order until it is archived. */
-export const ROW_BOOKS: RowKey = 'b';
+/** The group applies the rules of cluster level 32. */
+export const ROW_LEVEL_32: RowKey = 'b';
 /** The group applies the rules of cluster level 33. */
 export const ROW_LEVEL_33: RowKey = 'd';
 
@@ -65,6 +65,6 @@ export const MARKER_ROWS: ReadonlySet<RowKey> = new Set([
   ROW_DISRUPTIONS,
   ROW_PARTIES,
   ROW_AISLES,
-  ROW_BOOKS,
+  ROW_LEVEL_32,
   ROW_LEVEL_33,
 ]);

@@ -3,10 +3,10 @@
 import * as versions from '../../proto/versions.js';
 import {
   ROW_AISLES,
-  ROW_BOOKS,
   ROW_CORRECTIONS,
   ROW_DISRUPTIONS,
   ROW_FACTS,
+  ROW_LEVEL_32,
   ROW_LEVEL_33,
   ROW_LIFE_CYCLE,
   ROW_PARTIES,
@@ -20,11 +20,16 @@ const FIRST_FORMAT_OF = {
   setsTimeBack: versions.TIME_ENTRY_FORMAT,
   /** Several new orders of a run are stored in one row. */
   sharesRows: versions.SHARED_ROWS_ENTRY_FORMAT,
-  /** Purchases have prices, and the entry states whether orders record their changes. */
-  hasLedger: versions.LEDGER_ENTRY_FORMAT,
+  /** The purchases that are encoded in columns have prices. */
+  hasPricesInColumns: versions.LEDGER_ENTRY_FORMAT,
+  /** The entry states whether orders record their changes. */
+  statesNotifications: versions.LEDGER_ENTRY_FORMAT,
   usesKeyTree: versions.KEY_RANGES_ENTRY_FORMAT,
   omitsEventRows: versions.KEY_RANGES_ENTRY_FORMAT,
-  hasRefundTerms: versions.TERMS_ENTRY_FORMAT,
+  /** The purchases that are encoded in columns have refund terms. */
+  hasTermsInColumns: versions.TERMS_ENTRY_FORMAT,
+  /** The entry adds `ROW_TERMS` to a group that has used prices or notifications. */
+  marksRefundTerms: versions.TERMS_ENTRY_FORMAT,
   /** A hold cannot be confirmed or begin a payment once its train has left. */
   refusesDepartedHolds: versions.TERMS_ENTRY_FORMAT,
   countsRevisions: versions.REVISIONS_ENTRY_FORMAT,
@@ -37,10 +42,10 @@ const FIRST_FORMAT_OF = {
   /** A compare-and-set that writes a buyer's list leaves no request record. */
   omitsListRecords: versions.LIST_SWAPS_ENTRY_FORMAT,
   /** An offline check is not recorded if staff have undone a check of its ticket since it was made. */
-  keepsChecksUndone: versions.BOOKS_ENTRY_FORMAT,
+  keepsChecksUndone: versions.LEVEL_32_ENTRY_FORMAT,
 };
 
-/** The first format that writes each marker row. A marker's rules also hold for all later entries (see `format-markers.ts`). */
+/** The first format that writes each marker row. A marker's rules also hold for all later entries (see `group-rules.ts`). */
 const MARKERS = [
   [ROW_LIFE_CYCLE, versions.LIFE_CYCLE_ENTRY_FORMAT],
   [ROW_CORRECTIONS, versions.CORRECTIONS_ENTRY_FORMAT],
@@ -48,7 +53,7 @@ const MARKERS = [
   [ROW_DISRUPTIONS, versions.DISRUPTIONS_ENTRY_FORMAT],
   [ROW_PARTIES, versions.PARTIES_ENTRY_FORMAT],
   [ROW_AISLES, versions.AISLES_ENTRY_FORMAT],
-  [ROW_BOOKS, versions.BOOKS_ENTRY_FORMAT],
+  [ROW_LEVEL_32, versions.LEVEL_32_ENTRY_FORMAT],
   [ROW_LEVEL_33, versions.LEVEL_33_ENTRY_FORMAT],
 ] as const;
 

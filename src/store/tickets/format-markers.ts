@@ -5,15 +5,26 @@
 
 import type { RowKey } from '../state/bucket.js';
 import { MARKER_ROWS } from '../state/key-bytes.js';
+import { type GroupRules, groupRulesOf } from './group-rules.js';
 
 /** A marker's key is one lowercase letter. */
 const bitOf = (row: RowKey): number => 1 << (row.charCodeAt(0) - 'a'.charCodeAt(0));
 
+/** Groups with the same markers share their rules. The keys are bit masks of the markers. */
+const RULES = new Map<number, GroupRules>();
+
+const rulesWith = (bits: number): GroupRules =>
+  RULES.getOrInsertComputed(bits, () => groupRulesOf((row) => (bits & bitOf(row)) !== 0));
+
 export class FormatMarkers {
-  /** A bit mask, because every change of an order tests several markers. */
   #bits = 0;
+  #rules = rulesWith(0);
   #added: RowKey[] = [];
   #lastList: readonly RowKey[] | undefined;
+
+  get rules(): GroupRules {
+    return this.#rules;
+  }
 
   get rows(): Iterable<RowKey> {
     return [...MARKER_ROWS].filter((row) => this.has(row));
@@ -25,8 +36,13 @@ export class FormatMarkers {
 
   add(row: RowKey): void {
     if (this.has(row)) return;
-    this.#bits |= bitOf(row);
+    this.#set(row);
     this.#added.push(row);
+  }
+
+  #set(row: RowKey): void {
+    this.#bits |= bitOf(row);
+    this.#rules = rulesWith(this.#bits);
   }
 
   /** Skips the list if it is the previous one, because nearly every entry has the format of the entry before it. */
@@ -38,7 +54,7 @@ export class FormatMarkers {
   /** Loads a stored row of the group. @returns false if the row is not a marker */
   adoptRow(row: RowKey): boolean {
     if (!MARKER_ROWS.has(row)) return false;
-    this.#bits |= bitOf(row);
+    this.#set(row);
     return true;
   }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
-import { BOOKS_ENTRY_FORMAT } from '../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../proto/versions.js';
 import { requestRow } from './buckets.js';
 import { STORED_MESSAGES } from './refusals.js';
 import { follow, getOutcome, publish, purchase, T0 } from './testing/commands.js';
@@ -17,7 +17,7 @@ describe('the message of a refusal', () => {
 
   it('is reworded for the caller, for a retry and for GetOutcome, but not in the row', () => {
     const replica = new Replica();
-    replica.format = BOOKS_ENTRY_FORMAT - 1;
+    replica.format = LEVEL_32_ENTRY_FORMAT - 1;
     replica.one(T0, publish());
     replica.one(T0, purchase({}, { requestId: 'sold' }));
     const cancel = follow('cancel', 'sold', { requestId: 'cancel' });

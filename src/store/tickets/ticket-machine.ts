@@ -10,9 +10,9 @@ import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import { dividesTag } from '../../proto/kv-txn.js';
 import {
-  BOOKS_ENTRY_FORMAT,
   ENTRY_FORMAT,
   ENTRY_FORMAT_MAX,
+  LEVEL_32_ENTRY_FORMAT,
   LEVEL_33_ENTRY_FORMAT,
   SWEEPS_ENTRY_FORMAT,
 } from '../../proto/versions.js';
@@ -21,7 +21,7 @@ import { boundaryOf } from '../../rules/cluster/boundary.js';
 import { saleOpensMs } from '../../rules/trains/sale-window.js';
 import { fromLatin1 } from '../latin1.js';
 import type { BucketId, Rows } from '../state/bucket.js';
-import { ROW_LEVEL_33, ROW_SHARED } from '../state/key-bytes.js';
+import { ROW_LEVEL_32, ROW_LEVEL_33, ROW_SHARED } from '../state/key-bytes.js';
 import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
 import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
 import { applyCommand } from './commands/apply-command.js';
@@ -113,7 +113,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.digestNamed = entry.nameDigest;
     const { state } = this;
     const rules = rulesOf(entry.format);
-    const events = rules.omitsEventRows || state.keepsBooks ? undefined : new EntryEvents();
+    const events = rules.omitsEventRows || state.rules.omitsTimerEvents ? undefined : new EntryEvents();
     state.outbox.index = context.index;
     this.#enableFeatures(rules, entry);
     const ahead = rules.setsTimeBack && isAhead(state.timeMs, entry);
@@ -151,9 +151,14 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (rules.usesKeyTree && state.ownsHashBuckets) state.keys.beginMigration(state.timeMs === 0);
     if (this.#migrates(entry)) state.keys.migrateStep();
     // An entry that only migrates, sweeps or splits does not say whether buyers are notified.
-    if (rules.hasLedger && !entry.migrateKeys && entry.sweep === undefined && entry.split === undefined)
+    if (
+      rules.statesNotifications &&
+      !entry.migrateKeys &&
+      entry.sweep === undefined &&
+      entry.split === undefined
+    )
       state.setNotifiesAll(entry.notes);
-    if (rules.hasRefundTerms) state.useTerms();
+    if (rules.marksRefundTerms) state.useTerms();
     state.markers.addAll(rules.markers);
     if (rules.countsRevisions && (state.keys.isMigrated || !state.ownsHashBuckets)) state.revisions.begin();
     if (rules.marksRemovalsByLine && state.isShared && !state.wasShared) {
@@ -182,7 +187,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   /** The newest format that the group has used. It is 0 if that is older than the floor's, or if the group's rows are not loaded yet. */
   get markedFormat(): number {
     if (this.state.markers.has(ROW_LEVEL_33)) return LEVEL_33_ENTRY_FORMAT;
-    return this.state.keepsBooks ? BOOKS_ENTRY_FORMAT : 0;
+    return this.state.markers.has(ROW_LEVEL_32) ? LEVEL_32_ENTRY_FORMAT : 0;
   }
 
   /** An entry that moves the next rows of the hash buckets into the key tree, and makes the group use the given format. */

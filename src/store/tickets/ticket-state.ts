@@ -17,15 +17,9 @@ import {
   BUCKET_LINE,
   BUCKET_PLAIN,
   ROW_AISLES,
-  ROW_BOOKS,
   ROW_CLOCK,
-  ROW_CORRECTIONS,
-  ROW_DISRUPTIONS,
-  ROW_FACTS,
   ROW_KEYS,
   ROW_LEDGER,
-  ROW_LIFE_CYCLE,
-  ROW_PARTIES,
   ROW_REVISIONS,
   ROW_SHARED,
   ROW_TERMS,
@@ -35,6 +29,7 @@ import type { GroupRange } from '../state/state-machine.js';
 import { eventsBucket, groupBucket, groupLineRow, lineBucket, overlaps } from './buckets.js';
 import { decodeOrFail } from './damage.js';
 import { FormatMarkers } from './format-markers.js';
+import type { GroupRules } from './group-rules.js';
 import { PlainKeys } from './keys/plain-keys.js';
 import { RequestTree } from './keys/request-tree.js';
 import { type EntryEvents, EventRows } from './legacy/entry-events.js';
@@ -243,7 +238,7 @@ export class TicketState {
         this.groupLines.adoptRow(value);
       }
     }
-    if (this.keepsBooks) this.requestTree.open();
+    if (this.rules.keepsOwnIdsForADay) this.requestTree.open();
     this.#clockKnown = true;
   }
 
@@ -412,61 +407,25 @@ export class TicketState {
   }
 
   /**
-   * Sets `usesTerms` if the group has used prices or notifications. Call it for each entry of `TERMS_ENTRY_FORMAT`, and before an
+   * Adds `ROW_TERMS` if the group has used prices or notifications. Call it for each entry of `TERMS_ENTRY_FORMAT`, and before an
    * order gets refund terms.
    */
   useTerms(): void {
     if (this.#hasLedger) this.markers.add(ROW_TERMS);
   }
 
-  /** Whether the group's orders may have refund terms, and refunded orders are kept longer. */
-  get usesTerms(): boolean {
-    return this.markers.has(ROW_TERMS);
-  }
-
-  /** Whether the group has applied an entry of `LIFE_CYCLE_ENTRY_FORMAT`, which introduced sale times and amendments. */
-  get usesLifeCycle(): boolean {
-    return this.markers.has(ROW_LIFE_CYCLE);
-  }
-
-  /** Whether the group has applied an entry of `CORRECTIONS_ENTRY_FORMAT`. Until then, it must write the rows of older formats. */
-  get usesCorrections(): boolean {
-    return this.markers.has(ROW_CORRECTIONS);
-  }
-
-  /** Whether the group has applied an entry of `FACTS_ENTRY_FORMAT`. */
-  get recordsFacts(): boolean {
-    return this.markers.has(ROW_FACTS);
-  }
-
-  /** Whether the group has applied an entry of `DISRUPTIONS_ENTRY_FORMAT`. */
-  get followsDisruptions(): boolean {
-    return this.markers.has(ROW_DISRUPTIONS);
-  }
-
-  /** Whether the group has applied an entry of `PARTIES_ENTRY_FORMAT`. */
-  get seatsTogether(): boolean {
-    return this.markers.has(ROW_PARTIES);
-  }
-
-  /** Whether the group has applied an entry of `AISLES_ENTRY_FORMAT`. */
-  get countsAisles(): boolean {
-    return this.markers.has(ROW_AISLES);
-  }
-
-  /** Whether the group has applied an entry of `BOOKS_ENTRY_FORMAT`. */
-  get keepsBooks(): boolean {
-    return this.markers.has(ROW_BOOKS);
+  get rules(): GroupRules {
+    return this.markers.rules;
   }
 
   /** Whether the buyer is notified of an order's changes. */
   notifies(hasPrice: boolean): boolean {
-    return this.notifiesAll || (hasPrice && this.keepsBooks);
+    return this.notifiesAll || (hasPrice && this.rules.notifiesPayingBuyers);
   }
 
   /** Whether an order records its changes. One with a price always does, because its refund fee depends on them. */
   recordsHistory(hasPrice: boolean): boolean {
-    return this.notifiesAll || (hasPrice && this.recordsFacts);
+    return this.notifiesAll || (hasPrice && this.rules.recordsPricedHistory);
   }
 
   /** Whether the group, or the group that it was split from, has applied an entry of `SHARED_GROUPS_ENTRY_FORMAT` while shared. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../src/proto/index.js';
 import {
-  BOOKS_ENTRY_FORMAT,
   KEY_RANGES_ENTRY_FORMAT,
   LEDGER_ENTRY_FORMAT,
+  LEVEL_32_ENTRY_FORMAT,
 } from '../../../src/proto/versions.js';
 import { eventRow } from '../../../src/store/tickets/buckets.js';
 import type { World } from '../world.js';
@@ -21,7 +21,7 @@ function complaints(
   told: readonly string[] | undefined,
   refused = false,
   format = LEDGER_ENTRY_FORMAT,
-  markedFormat = BOOKS_ENTRY_FORMAT - 1,
+  markedFormat = LEVEL_32_ENTRY_FORMAT - 1,
 ): string[] {
   const said: string[] = [];
   const row = told && pb.EventRow.encode({ events: told.map((key) => ({ kind: KEY_SET, key })) }).finish();
@@ -55,8 +55,8 @@ describe('EventsComplete', () => {
   });
 
   it('demands that no entry writes a row once its group uses the format of level 32', () => {
-    expect(complaints(undefined, false, 1, BOOKS_ENTRY_FORMAT)).toEqual([]);
-    expect(complaints(['k'], false, 1, BOOKS_ENTRY_FORMAT)).toEqual([
+    expect(complaints(undefined, false, 1, LEVEL_32_ENTRY_FORMAT)).toEqual([]);
+    expect(complaints(['k'], false, 1, LEVEL_32_ENTRY_FORMAT)).toEqual([
       expect.stringMatching(/wrote a row of events/),
     ]);
   });

@@ -1,11 +1,11 @@
 /**
  * EventsComplete: the event row that an entry writes lists all of the entry's changes and nothing else. The changes are the
  * effects of commands according to `Books`, expired holds, and keys that were set or deleted. From KEY_RANGES_ENTRY_FORMAT on, an
- * entry must write no event row. Timers keep format 1, and must write none once their group uses BOOKS_ENTRY_FORMAT. Rows are read
+ * entry must write no event row. Timers keep format 1, and must write none once their group uses LEVEL_32_ENTRY_FORMAT. Rows are read
  * from the replica that applied the entry first, including rows that are not checkpointed yet. This listener must run after `Books`.
  */
 import { pb } from '../../../src/proto/index.js';
-import { BOOKS_ENTRY_FORMAT, KEY_RANGES_ENTRY_FORMAT } from '../../../src/proto/versions.js';
+import { KEY_RANGES_ENTRY_FORMAT, LEVEL_32_ENTRY_FORMAT } from '../../../src/proto/versions.js';
 import { eventRow, eventsBucket } from '../../../src/store/tickets/buckets.js';
 import type { TicketMachine } from '../../../src/store/tickets/ticket-machine.js';
 import type { World } from '../world.js';
@@ -27,7 +27,7 @@ export class EventsComplete implements CanonListener {
     for (const [key, value] of replica.state.bucket(bucket)?.changes() ?? [])
       if (key === eventRow(entry.index)) row = value;
     const { markedFormat } = replica.machine as TicketMachine;
-    if (entry.format >= KEY_RANGES_ENTRY_FORMAT || markedFormat >= BOOKS_ENTRY_FORMAT) {
+    if (entry.format >= KEY_RANGES_ENTRY_FORMAT || markedFormat >= LEVEL_32_ENTRY_FORMAT) {
       if (row !== undefined)
         this.fail(
           'EventsComplete',

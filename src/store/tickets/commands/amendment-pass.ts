@@ -53,7 +53,7 @@ export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
 
 function adjust(at: Applying, run: Run, record: OrderRecord): void {
   const { order } = record.outcome;
-  const adjustment = adjustmentOf(order, run.presentPlan, run.classOf(order), at.state);
+  const adjustment = adjustmentOf(order, run.presentPlan, run.classOf(order), at.state.rules);
   if (adjustment === undefined) return;
   run.changeEffects().add(order, adjustment);
   if (adjustment.kind === 'withdraw') withdraw(at, run, record, adjustment);
@@ -63,7 +63,7 @@ function adjust(at: Applying, run: Run, record: OrderRecord): void {
 /** Starts the pass that records the run's delays and its suspension in the orders, if any order can have a history. */
 export function startNotifying({ state }: Applying, run: Run, cause: 'delay' | 'suspension'): void {
   if (!state.recordsHistory(true) || !run.requests.hasOrders()) return;
-  run.setDelayCursor('', cause === 'suspension' && state.keepsBooks);
+  run.setDelayCursor('', cause === 'suspension' && state.rules.revisesSuspendedOrders);
   state.noteDue(run);
 }
 
@@ -172,7 +172,7 @@ function notify(at: Applying, run: Run, record: OrderRecord): void {
     return;
   }
   if (told.isOpen) changed(at, run, record, CHANGES.resumed);
-  const isOver = at.state.usesCorrections
+  const isOver = at.state.rules.needsDepartureToArrive
     ? hasArrived(journey, at.nowMs)
     : at.nowMs >= expectedArrivalMs(journey);
   if (journey.delay === undefined || isOver) return;
@@ -215,7 +215,8 @@ function withdraw(
   refundTickets(at, order, tickets, { amount: refund, fee: 0, waiver: 'withdrawn' });
   requestReview(order, at.nowMs);
   if (state === SOLD) requestFeeRefund(at, order, 'withdrawn');
-  else if (at.state.followsDisruptions && order.links?.[0]?.kind === 'choice') addReviewTask(order, at.nowMs);
+  else if (at.state.rules.keepsWaitsAfterWithdrawal && order.links?.[0]?.kind === 'choice')
+    addReviewTask(order, at.nowMs);
   // Event rows exist only so that replicas on older versions have identical rows. Those versions cannot amend a run, so no event
   // row is needed here.
   const withoutEvents = { ...at, events: undefined };

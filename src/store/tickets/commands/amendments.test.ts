@@ -384,7 +384,7 @@ it('an entry of format 11 ignores sale times and amendments, and writes the rows
     else replica.send(T0);
     expect(reasonOf(replica.one(T0 + 1, purchase({ passengers: ['p'] }, { requestId: 'o' })))).toBe('done');
     replica.restart();
-    expect(replica.machine.state.usesLifeCycle).toBe(false);
+    expect(replica.machine.state.rules.indexesRunSummaries).toBe(false);
     expect(listRuns(replica.machine, { line: RUN.line }).runs).toMatchObject([{ planHash: '' }]);
     return replica.store.dump();
   };

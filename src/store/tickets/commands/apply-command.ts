@@ -40,7 +40,8 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     const archive = command.purchase ? undefined : HANDLERS[kind].archive;
     const result = (archive ?? refuseIfRetired)(at.state, home.run);
     if (result !== undefined) return { requestId, position, ...result };
-    if (home.run.plan === undefined && at.state.usesLifeCycle) scheduleSweep(at.state, home.run);
+    if (home.run.plan === undefined && at.state.rules.sweepsUnpublishedRuns)
+      scheduleSweep(at.state, home.run);
     at.state.runs.touch(home.run);
   }
   at.state.forget(table.sweep(at.nowMs, rowKey));
@@ -55,13 +56,14 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const notAfterMs = command.notAfterMs ?? 0;
   const tooFar = notAfterMs > at.nowMs + NOT_AFTER_AHEAD_MS_MAX;
   // The SDK sets `maybeDone` for every id that it is given, and for its own retries.
-  const isGiven = decoded.maybeDone && at.state.keepsBooks;
+  const isGiven = decoded.maybeDone && at.state.rules.keepsOwnIdsForADay;
   const idExpiryMs = isGiven ? generatedExpiry(requestId, at.nowMs) : undefined;
   const isOwnId = isGiven && idExpiryMs === undefined;
   const records = recordsOf(at, home, requestId, isOwnId);
   let known = command.getOutcome ? undefined : records.get(rowKey);
   // A lost ticket keeps its order id. Its corrected entry must not wait until the sweep has reached the expired refusal.
-  const isCorrection = at.state.keepsBooks && command.purchase && !isGiven && home.kind === 'run';
+  const isCorrection =
+    at.state.rules.correctsExpiredRefusals && command.purchase && !isGiven && home.kind === 'run';
   if (known?.outcome.kind === 'answer' && isCorrection && known.untilMs < at.nowMs && table.get(rowKey)) {
     at.state.forget(lastNotAfterMs(known));
     home.run.requests.remove(known);

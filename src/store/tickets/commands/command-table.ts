@@ -76,7 +76,10 @@ const onKeys =
 const onTicket = <Body>(
   apply: (at: ApplyingCommand, run: Run, body: Body) => Result,
 ): Handlers<Body>['apply'] =>
-  onRun((at, run, body) => ({ ...apply(at, run, body), ...(at.state.keepsBooks && { isCheck: true }) }));
+  onRun((at, run, body) => ({
+    ...apply(at, run, body),
+    ...(at.state.rules.marksChecks && { isCheck: true }),
+  }));
 
 export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   purchase: {

@@ -60,7 +60,7 @@ export function correctionSeatsFor(
   const quota = (): readonly number[] => blocks.quotaSeats(className, fromStop, toStop);
   const choose = (party: pb.Passenger.$Properties[], company: Company | undefined): number[] | Result =>
     seatsFor(inventory, quota(), { class: className, fromStop, toStop, passengers: party }, company);
-  if (old.className !== className || passengers[0]?.seat) return choose(passengers, companyOf(state));
+  if (old.className !== className || passengers[0]?.seat) return choose(passengers, companyOf(state.rules));
 
   const suits = (seat: number, { preference }: pb.Passenger.$Properties): boolean =>
     !preference || (inventory.layout.kind[seat]! & (preference === 'window' ? WINDOW : AISLE)) !== 0;
@@ -77,13 +77,13 @@ export function correctionSeatsFor(
       : undefined,
   );
   const unseated = passengers.filter((_, ticket) => kept[ticket] === undefined);
-  const further = unseated.length === 0 ? [] : choose(unseated, companyOf(state, kept));
+  const further = unseated.length === 0 ? [] : choose(unseated, companyOf(state.rules, kept));
   if (!Array.isArray(further)) return further;
   for (const seat of further) take(seat);
   const seats = kept.map((seat) => seat ?? further.shift()!);
   for (const [ticket, passenger] of passengers.entries()) {
     if (kept[ticket] === undefined || suits(seats[ticket]!, passenger)) continue;
-    const company = companyOf(state, seats.toSpliced(ticket, 1));
+    const company = companyOf(state.rules, seats.toSpliced(ticket, 1));
     const other = choose([passenger], company && { ...company, isPreferenceFirst: true });
     if (Array.isArray(other) && suits(other[0]!, passenger)) seats[ticket] = take(other[0]!);
   }

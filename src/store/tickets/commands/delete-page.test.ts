@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { plainKey } from '../../../proto/keys.js';
 import { DELETE_PAGE_KEYS_MAX, deletePageProblem, TTL_MS_MIN } from '../../../proto/kv-txn.js';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { ENTRY_KEY_EXPIRES_MAX } from '../limits.js';
 import { MINUTE } from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
@@ -49,7 +49,7 @@ describe('deleting a page of keys', () => {
 
   it('is invalid in an entry of the previous release', () => {
     const group = groupWith(['a']);
-    group.replica.format = BOOKS_ENTRY_FORMAT - 1;
+    group.replica.format = LEVEL_32_ENTRY_FORMAT - 1;
     expect(group.send(page('a'))[0]?.refusal?.reason).toBe('INVALID_REQUEST');
     expect(group.read('a')).toBeDefined();
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { runKey } from '../../../proto/keys.js';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { HOLD_MS_MAX } from '../limits.js';
 import {
   extendHold,
@@ -101,7 +101,7 @@ describe('an extension is refused', () => {
 
   it('in an entry of an older format', () => {
     const replica = held();
-    replica.format = BOOKS_ENTRY_FORMAT - 1;
+    replica.format = LEVEL_32_ENTRY_FORMAT - 1;
     expect(reasonOf(send(replica, T0, extendHold('h', 20 * MINUTE)))).toBe('INVALID_REQUEST');
   });
 });

@@ -149,7 +149,7 @@ export function noteMoneyBack(
   const state = failure === '' ? BACK : FAILED;
   if (!isNew || debt.state === state) return undefined;
   Object.assign(debt, { state, refund, failure });
-  if (state === BACK && at.state.usesLifeCycle) run.noteRefund(at.nowMs);
+  if (state === BACK && at.state.rules.recordsRefundTimes) run.noteRefund(at.nowMs);
   changed(at, run, record, failure === '' ? CHANGES.moneyBack : CHANGES.refundFailed, {
     amount: debt.amount,
   });
@@ -164,7 +164,7 @@ export function noteTold(
 ): Result | undefined {
   const { history } = record.outcome.order;
   if (history === undefined || (revision ?? 0) > history.changes.length) return refuse('CHANGE_NOT_FOUND');
-  if (recordDelivery(history, revision ?? 0, cut(failure ?? ''), at.state.keepsBooks))
+  if (recordDelivery(history, revision ?? 0, cut(failure ?? ''), at.state.rules.recordsFailingChannels))
     changed(at, run, record);
   return undefined;
 }

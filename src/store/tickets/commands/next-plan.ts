@@ -3,6 +3,7 @@
 import type { pb } from '../../../proto/index.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
 import { timedRun } from '../delays.js';
+import type { GroupRules } from '../group-rules.js';
 import { undated } from '../legacy/undated-progress.js';
 import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
 import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
@@ -13,16 +14,6 @@ import { nextStops } from './next-stops.js';
 import { coachesProblem } from './plan-rules.js';
 
 const invalid = (message: string): Result => refuseWith('INVALID_AMENDMENT', message);
-
-/** The entry formats that the group uses. */
-interface Formats {
-  /** Amendments are dated, and can be backdated. */
-  readonly usesCorrections: boolean;
-  /** A run with orders can gain stops. */
-  readonly recordsFacts: boolean;
-  /** A change that ends journeys needs a time once the run has left. */
-  readonly keepsBooks: boolean;
-}
 
 /**
  * Refuses a change that ends journeys and has no time, if the run is due to have left. The timetable cannot show whether the train
@@ -55,12 +46,12 @@ export function nextPlan(
   plan: RunPlan,
   amend: pb.Amend.$Properties,
   nowMs: number,
-  { usesCorrections: dates, recordsFacts: inserts, keepsBooks }: Formats,
+  { datesAmendments, insertsStops, needsTimeAfterDeparture }: GroupRules,
 ): RunPlan | Result {
   // A cancellation without a time of its own confirms the run's suspension.
   const sinceMs = Math.min(amend.sinceMs || (amend.cancel && run.suspension?.sinceMs) || nowMs, nowMs);
   const backdate = (version: number): RunPlan =>
-    dates && amend.sinceMs && version > 1 ? backdated(plan, version, sinceMs, run.delays) : plan;
+    datesAmendments && amend.sinceMs && version > 1 ? backdated(plan, version, sinceMs, run.delays) : plan;
   const isOutdated = !!amend.baseVersion && amend.baseVersion !== plan.version;
   if (plan.cancelled && !amend.backdatedVersion) {
     const next = amend.cancel && !isOutdated ? backdate(plan.version) : plan;
@@ -80,7 +71,8 @@ export function nextPlan(
         );
   const amended = (change: pb.AmendmentRow.$Properties): RunPlan => {
     const row = { ...change, reason: amend.reason ?? '', atMs: nowMs };
-    if (dates) return plan.amended({ ...row, ...dated(sinceMs, plan, run.delays, plan.amended(change)) });
+    if (datesAmendments)
+      return plan.amended({ ...row, ...dated(sinceMs, plan, run.delays, plan.amended(change)) });
     const own = undated(sinceMs, plan, run.delays, plan.amended(change));
     // A cancellation may interrupt the adjustment of orders to the previous amendment. It then uses the train's position at that
     // amendment, so that orders which still await their refund are not skipped as journeys that have ended since.
@@ -89,13 +81,13 @@ export function nextPlan(
   };
   // A cancellation is allowed even while orders are being adjusted to the previous amendment, because it ends every unfinished
   // journey.
-  const undatedRefusal = keepsBooks && !amend.sinceMs ? refuseUndated(run, nowMs) : undefined;
+  const undatedRefusal = needsTimeAfterDeparture && !amend.sinceMs ? refuseUndated(run, nowMs) : undefined;
   if (amend.cancel) return (run.suspension ? undefined : undatedRefusal) ?? amended({ cancel: true });
   if (run.isAdjusting) return refuseChanging();
 
   const block = amend.releaseBlocks?.find((name) => !run.blocks.all.some((each) => each.name === name));
   if (block !== undefined) return refuseWith('BLOCK_NOT_FOUND', `the run has no block ${block}`, { block });
-  const route = nextStops(run, keepingName(stopsOf(amend.stops), plan), inserts);
+  const route = nextStops(run, keepingName(stopsOf(amend.stops), plan), insertsStops);
   if (typeof route === 'string') return invalid(route);
   const coaches = nextCoaches(plan, amend);
   if (!Array.isArray(coaches)) return coaches;

@@ -35,7 +35,7 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
 /** Changes the plan immediately. The orders are adjusted by the following entries: see `amendment-pass.ts`. */
 export function amend(at: ApplyingCommand, run: Run, command: pb.Amend.$Properties): Result {
   if (run.plan === undefined) return runNotFound(at, run);
-  const next = nextPlan(run, run.plan, command, at.nowMs, at.state);
+  const next = nextPlan(run, run.plan, command, at.nowMs, at.state.rules);
   if (!isPlan(next)) return next;
   const released = run.blocks.all.filter(({ name }) => command.releaseBlocks?.includes(name));
   for (const block of released) run.blocks.end(block);
@@ -55,7 +55,7 @@ export function changePlan(at: Applying, run: Run, plan: RunPlan): void {
 export function indexRun({ state, rules }: Applying, run: Run): void {
   const index = state.line(run.line);
   index.setRun(run.train, run.date, run.presentPlan, {
-    ...(state.usesLifeCycle && summaryOf(run)),
+    ...(state.rules.indexesRunSummaries && summaryOf(run)),
     ...(rules.indexesOpenings && openingsOf(run)),
   });
   state.runs.touch(run);
@@ -65,7 +65,7 @@ export function indexRun({ state, rules }: Applying, run: Run): void {
 
 /** Writes the delay of the run's arrival to the index of its line, so that a listing knows which runs are still on their way. */
 export function indexDelay(state: Applying['state'], run: Run): void {
-  if (!state.keepsBooks) return;
+  if (!state.rules.indexesDelays) return;
   const index = state.line(run.line);
   if (index.setDelay(run.train, run.date, arrivalDelayOf(run.presentPlan, run.delays))) state.touch(index);
 }

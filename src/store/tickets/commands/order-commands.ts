@@ -134,7 +134,7 @@ function refundOrder(
     tickets,
     amount: command.owed ?? 0,
   });
-  if (!at.state.keepsBooks) return show(run, record);
+  if (!at.state.rules.listsRefundedTickets) return show(run, record);
   return { order: run.describe(record), refundedTickets: tickets, refundedAmount: command.owed ?? 0 };
 }
 

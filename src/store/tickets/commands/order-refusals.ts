@@ -9,7 +9,7 @@ import type { Applying } from './applying.js';
 
 /** Marks a refusal, so that its answer and every replay of it get the order as it is then (see present-order.ts). */
 export function aboutOrder({ state }: Applying, { requestId }: OrderRecord, result: Result): Result {
-  return result.refusal && state.keepsBooks ? { ...result, refusedOrderId: requestId } : result;
+  return result.refusal && state.rules.showsPresentOrder ? { ...result, refusedOrderId: requestId } : result;
 }
 
 /** Refuses a step that the order's state does not allow. The messages are stored, so changing one needs a new entry format. */
@@ -20,7 +20,7 @@ export function refuseStep(
   reason: RefusalReason,
   metadata: Record<string, string> = {},
 ): Result {
-  const message = state.keepsBooks ? earlierStep(run, order, reason) : undefined;
+  const message = state.rules.explainsRefusals ? earlierStep(run, order, reason) : undefined;
   return message === undefined ? refuse(reason, metadata) : refuseWith(reason, message, metadata);
 }
 
@@ -39,4 +39,6 @@ function earlierStep({ presentPlan }: Run, order: Order, reason: RefusalReason):
 }
 
 export const refusePassenger = ({ state }: Applying, passenger: string): Result =>
-  state.keepsBooks ? { refusal: noSuchPassenger(passenger) } : refuse('ORDER_NOT_FOUND', { passenger });
+  state.rules.explainsRefusals
+    ? { refusal: noSuchPassenger(passenger) }
+    : refuse('ORDER_NOT_FOUND', { passenger });

@@ -99,7 +99,7 @@ export function changed(
   const { order } = record.outcome;
   if (!addsUp(order)) fail('the amount paid does not equal the fares plus the fees and refunds');
   if (change !== undefined) noteChange(at, order, change, details);
-  run.changed(record, at.nowMs, at.state);
+  run.changed(record, at.nowMs, at.state.rules);
   order.revision = at.state.runChanged(run);
 }
 
@@ -133,5 +133,5 @@ export function refundTickets(
   if (amount === 0) return;
   const debt = debtOf(money.payment, amount, money.currency, nowMs, false);
   const passengerIds = tickets.map((ticket) => passengers[ticket]!);
-  money.debts.push(state.recordsFacts ? { ...debt, passengerIds, fee, waiver } : debt);
+  money.debts.push(state.rules.itemisesRefunds ? { ...debt, passengerIds, fee, waiver } : debt);
 }

@@ -30,7 +30,8 @@ export function recordedAnswer(
   run: Run | undefined,
 ): pb.Answer.$Properties {
   const answer = firstAnswer(record, run);
-  if (state.keepsBooks && record.outcome.kind !== 'abandoned') answer.firstNotAfterMs = record.notAfterMs;
+  if (state.rules.marksReplays && record.outcome.kind !== 'abandoned')
+    answer.firstNotAfterMs = record.notAfterMs;
   return answer;
 }
 
@@ -87,8 +88,8 @@ export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.
  */
 export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome.$Properties): Result {
   const requestId = asked.askedRequestId ?? '';
-  const idExpiryMs = at.state.keepsBooks ? generatedExpiry(requestId, at.nowMs) : undefined;
-  const isOwnId = at.state.keepsBooks && idExpiryMs === undefined;
+  const idExpiryMs = at.state.rules.keepsOwnIdsForADay ? generatedExpiry(requestId, at.nowMs) : undefined;
+  const isOwnId = at.state.rules.keepsOwnIdsForADay && idExpiryMs === undefined;
   const run = home.kind === 'run' ? home.run : undefined;
   const table = recordsOf(at, home, requestId, isOwnId);
   const rowKey = home.row(requestId);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { requestRow } from '../buckets.js';
 import { ENDED_ORDER_KEPT_MS, ENTRY_EXPIRES_MAX } from '../limits.js';
 import {
@@ -111,7 +111,7 @@ describe('a replay', () => {
 
   it('has no present order in a group below the level', () => {
     const replica = new Replica();
-    replica.format = BOOKS_ENTRY_FORMAT - 1;
+    replica.format = LEVEL_32_ENTRY_FORMAT - 1;
     for (const command of [publish(), HOLD]) replica.one(T0, command);
     expect(replica.one(T0, HOLD).present).toBeFalsy();
   });

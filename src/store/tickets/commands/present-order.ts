@@ -19,7 +19,7 @@ type Answer = pb.Answer.$Properties;
 export function addPresentOrder(at: Applying, decoded: DecodedCommand, answer: Answer): void {
   if (!answer.repeated && !answer.refusal && !answer.asked) return;
   const { caller, command, bucket } = decoded;
-  if (command === undefined || bucket === undefined || !at.state.keepsBooks) return;
+  if (command === undefined || bucket === undefined || !at.state.rules.showsPresentOrder) return;
   if (answer.refusal?.reason === 'RUN_RETIRED') {
     const run = at.state.runs.get(bucket);
     const record = run.plan && run.requests.get(requestRow(caller, commandOrderId(command) ?? ''));

@@ -183,10 +183,10 @@ export function readPurchases(decoded: pb.Purchases.$Properties, format: number)
       passengers,
       holdMs: columns.holdMs[at] ?? 0,
     };
-    if (of.currency && rulesOf(format).hasLedger) {
+    if (of.currency && rulesOf(format).hasPricesInColumns) {
       purchase.fares = passengers.map((_, each) => fare[first + each] ?? 0);
       purchase.currency = of.currency;
-      purchase.refundTerms = rulesOf(format).hasRefundTerms ? termsOf(of) : null;
+      purchase.refundTerms = rulesOf(format).hasTermsInColumns ? termsOf(of) : null;
     }
     const command = { requestId, notAfterMs: valid(columns.notAfterMs[at]), purchase };
     valid(partyProblem(purchase) === undefined ? command : undefined);

@@ -54,7 +54,12 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   let seats = corrected
     ? correctionSeatsFor(at, run, corrected.outcome.order, wanted)
     : (exchange?.seats ??
-      seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted, companyOf(at.state)));
+      seatsFor(
+        inventory,
+        run.blocks.quotaSeats(className, fromStop, toStop),
+        wanted,
+        companyOf(at.state.rules),
+      ));
   if (wanted.waitUntilMs && !Array.isArray(seats)) seats = refuseWaiter(at.nowMs, run, wanted) ?? [];
   if (!Array.isArray(seats)) return seats;
   if (corrected !== undefined) endCorrected(at, run, corrected);
@@ -130,7 +135,7 @@ function placeLinked(
     return;
   }
   order.wasQueued = true;
-  const unpaid = at.state.recordsFacts;
+  const unpaid = at.state.rules.servesPaidWaitersFirst;
   if (unpaid) order.awaitsPrepayment = true;
   const preferences = (passengers ?? []).map(({ preference }) => preference ?? '');
   run.waitlist.add({ key: record.key, ...run.stretchOf(order), preferences, unpaid });

@@ -1,6 +1,6 @@
 /** Tests how the source of a run is stored. */
 import { expect, it } from 'vitest';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { ROW_RUN, runBucket } from '../buckets.js';
 import { listRuns } from '../reads/line-reads.js';
 import { amend, publish, RUN, STOPS, T0 } from '../testing/commands.js';
@@ -29,7 +29,7 @@ it('accepts a source in an older format, and stores the run without it', () => {
   const [named, plain] = [{ source: 'timetable' }, {}].map((fields) => {
     const replica = new Replica();
     const command = publish(fields, { requestId: 'p' });
-    replica.apply(encodeEntry(T0, [{ command }], { format: BOOKS_ENTRY_FORMAT - 1 }));
+    replica.apply(encodeEntry(T0, [{ command }], { format: LEVEL_32_ENTRY_FORMAT - 1 }));
     expect(listedAfterRestart(replica)).toEqual(['']);
     return replica.store.rowsOf(runBucket(RUN.line, RUN.train, RUN.date)).get(ROW_RUN);
   });

@@ -36,7 +36,8 @@ export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Prope
   const delays = delaysOf({ ...report, asOfMs });
   run.setDelays(delays);
   const isTighter =
-    arrivesLater(previous, delays) || (at.state.recordsFacts && departsEarlier(previous, delays));
+    arrivesLater(previous, delays) ||
+    (at.state.rules.reportsEarlierDepartures && departsEarlier(previous, delays));
   if (reachesNewStep(previous, delays) || (run.hasConnections && isTighter)) startNotifying(at, run, 'delay');
   // The report may show that the train had not yet come as far as an amendment assumed.
   const corrected = withDelays(plan, delays);

@@ -22,7 +22,8 @@ export function suspend(at: Applying, run: Run, { action, reason, sinceMs }: pb.
     // A lifted suspension blocks new ones, or else the feed that caused it would suspend the run again with its next snapshot.
     if (suspension !== undefined || isSuspensionLifted) return {};
     const { nowMs } = at;
-    const refusal = at.state.keepsBooks && !sinceMs ? refuseUndated(run, nowMs) : undefined;
+    const refusal =
+      at.state.rules.needsTimeAfterDeparture && !sinceMs ? refuseUndated(run, nowMs) : undefined;
     if (refusal !== undefined) return refusal;
     run.setSuspension({ reason: reason ?? '', atMs: nowMs, sinceMs: Math.min(sinceMs || nowMs, nowMs) });
   } else if (action === ACTION_LIFT) {

@@ -56,7 +56,7 @@ describe('the refund terms of an order', () => {
     group.send(T0, report('o1', PAID));
     group.replica.restart();
     expect(terms.map((_, at) => group.order(`o${at}`)?.money?.refundTerms)).toEqual(terms);
-    expect(group.replica.machine.state.usesTerms).toBe(true);
+    expect(group.replica.machine.state.rules.keepsRefundsLonger).toBe(true);
   });
 
   it('reach neither the columns nor the rows of an entry of format 10', () => {
@@ -67,7 +67,7 @@ describe('the refund terms of an order', () => {
     const group = new Group(KEY_RANGES_ENTRY_FORMAT, ...holds);
     group.replica.restart();
     expect(group.order('o5')?.money?.refundTerms).toBeNull();
-    expect(group.replica.machine.state.usesTerms).toBe(false);
+    expect(group.replica.machine.state.rules.keepsRefundsLonger).toBe(false);
   });
 
   it('are ignored in an enveloped command of format 10, even if they are invalid', () => {

@@ -19,7 +19,7 @@ const {
   FACTS_ENTRY_FORMAT: FACTS,
   DISRUPTIONS_ENTRY_FORMAT: DISRUPTIONS,
   TTL_ENTRY_FORMAT: TTLS,
-  BOOKS_ENTRY_FORMAT: BOOKS,
+  LEVEL_32_ENTRY_FORMAT: LEVEL_32,
 } = versions;
 
 /** The first format of each command that release 0.1 did not have. The command is invalid in an older entry. */
@@ -41,8 +41,8 @@ const FIRST_FORMAT_OF: Partial<Record<CommandKind, number>> = {
   linked: LINKS,
   review: FACTS,
   undoCheck: FACTS,
-  extendHold: BOOKS,
-  kvDeletePage: BOOKS,
+  extendHold: LEVEL_32,
+  kvDeletePage: LEVEL_32,
 };
 
 /**
@@ -82,7 +82,7 @@ const clearInLinks = (format: number, fields: object): Feature<pb.Purchase.$Prop
 
 const LATER: { readonly [Kind in CommandKind]?: readonly Feature<Bodies[Kind]>[] } = {
   purchase: [
-    omit(BOOKS, 'external'),
+    omit(LEVEL_32, 'external'),
     clear(TTLS, { corrects: '' }),
     clearInLinks(DISRUPTIONS, { keepsChange: false }),
     clearInLinks(FACTS, { transferTimes: null, booking: '', lastDepartureMs: 0 }),
@@ -97,13 +97,13 @@ const LATER: { readonly [Kind in CommandKind]?: readonly Feature<Bodies[Kind]>[]
     [LEDGER, (body) => Object.assign(body, { fares: [], currency: '' })],
     [LONG_RUNS, ({ fromStop, toStop }) => Math.max(fromStop ?? 0, toStop ?? 0) < SHORT_RUN.stopsMax],
   ],
-  confirm: [omit(BOOKS, 'external')],
+  confirm: [omit(LEVEL_32, 'external')],
   refund: [omit(FACTS, 'waiver'), clear(LEDGER, { owed: null })],
   moneyBack: [clear(CORRECTIONS, { note: '' })],
   linked: [omit(DISRUPTIONS, 'keepsChange'), clear(FACTS, { prepaid: false, lastDepartureMs: 0 })],
   review: [[DISRUPTIONS, (body) => Object.assign(body, { changeFees: [] })]],
   publish: [
-    omit(BOOKS, 'source'),
+    omit(LEVEL_32, 'source'),
     omitFromStops(TTLS, 'trainName'),
     omitFromStops(FACTS, ...STOP_LABELS),
     omit(LIFE_CYCLE, 'sale'),

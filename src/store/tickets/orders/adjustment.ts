@@ -4,8 +4,9 @@
  * the free seats, so repeating it for an order that is already adjusted changes nothing.
  */
 
+import type { GroupRules } from '../group-rules.js';
 import { mayAlight, mayBoard, mayTravel, type RunPlan } from '../run-plan.js';
-import { companyOf, type SeatingRules } from '../seats/closest-seats.js';
+import { companyOf } from '../seats/closest-seats.js';
 import type { Inventory } from '../seats/inventory.js';
 import { hadEnded } from '../train-progress.js';
 import { takenSpans } from './borrowed-seats.js';
@@ -35,12 +36,6 @@ export interface Revision {
 }
 
 export type Adjustment = Withdrawal | Revision;
-
-/** The rules that depend on the group's entry format. */
-export interface AdjustmentRules extends SeatingRules {
-  /** Whether a waitlist request outlives its dearest choice. */
-  readonly followsDisruptions: boolean;
-}
 
 /** The stages of a pass over the orders. The numbers are part of the row format. */
 export const FREEING = 0;
@@ -123,12 +118,12 @@ export function adjustmentOf(
   order: Order,
   plan: RunPlan,
   inventory: Inventory,
-  rules: AdjustmentRules,
+  rules: GroupRules,
 ): Adjustment | undefined {
   const live = liveTickets(order);
   if (live.length === 0 || order.leftQueue) return undefined;
   const { isServed, isRetimed, displaced: tickets } = needsOf(order, live, plan);
-  if (!isServed && rules.followsDisruptions && paysForChoices(order))
+  if (!isServed && rules.keepsWaitsAfterWithdrawal && paysForChoices(order))
     return { kind: 'withdraw', tickets: live, refund: 0, continues: true };
   if (!isServed) return withdrawal(order, live);
   const preferences = tickets.map((ticket) => inventory.layout.kindOf(order.seats[ticket]!));

@@ -3,15 +3,19 @@
  * adjustment (`amendment-pass.ts`), in the same order, on a copy of the run's inventory. It is expensive, because it reads every
  * order of the run in one step, so only the roles that may amend can call it.
  */
+
 import { RailkvError, type Reason } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
-import { BOOKS_ENTRY_FORMAT, ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
+import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
 import { amendProblem } from '../commands/life-cycle-rules.js';
 import { isPlan, nextPlan } from '../commands/next-plan.js';
-import { type AdjustmentRules, adjustmentOf, exchangeSeats, stageOf } from '../orders/adjustment.js';
+import { rulesOf } from '../entry-rules.js';
+import type { FormatMarkers } from '../format-markers.js';
+import { type GroupRules, groupRulesOf } from '../group-rules.js';
+import { adjustmentOf, exchangeSeats, stageOf } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
 import { isWaiting } from '../orders/order.js';
 import { type Result, refuse } from '../refusals.js';
@@ -43,13 +47,9 @@ export function previewAmend(
   const run = state.runs.get(bucketOf(amend));
   const { plan } = run;
   if (plan === undefined) throw errorOf(refuse('RUN_NOT_FOUND'));
-  const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs), {
-    usesCorrections: true,
-    recordsFacts: true,
-    keepsBooks: state.keepsBooks || format >= BOOKS_ENTRY_FORMAT,
-  });
+  const rules = rulesAfter(state.markers, format);
+  const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs), rules);
   if (!isPlan(next)) throw errorOf(next);
-  const rules: AdjustmentRules = { followsDisruptions: true, seatsTogether: true, countsAisles: true };
   const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], rules);
   return { planVersion: plan.version, changesPlan: next !== plan, ...effects };
 }
@@ -59,7 +59,7 @@ function effectsOf(
   plan: RunPlan,
   changesPlan: boolean,
   released: readonly string[],
-  rules: AdjustmentRules,
+  rules: GroupRules,
 ): Pick<pb.PreviewAmendResponse.$Properties, 'effects' | 'waiting'> {
   const inventories = run.inventoriesFor(plan, released);
   const [effects, waiting] = [new Effects(), new Effects()];
@@ -83,3 +83,9 @@ function effectsOf(
 
 const errorOf = ({ refusal }: Result): RailkvError =>
   new RailkvError(refusal?.reason as Reason, refusal?.message ?? '', { metadata: refusal?.metadata ?? {} });
+
+/** Returns the rules that hold in the group once it has applied an entry of this format. */
+function rulesAfter(markers: FormatMarkers, format: number): GroupRules {
+  const added: readonly string[] = rulesOf(format).markers;
+  return groupRulesOf((row) => markers.has(row) || added.includes(row));
+}

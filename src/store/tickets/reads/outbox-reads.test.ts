@@ -3,7 +3,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { trainKey } from '../../../proto/keys.js';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { runBucket } from '../buckets.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from '../limits.js';
 import { countOf, type OwedKind, sinceMsOf } from '../orders/outbox.js';
@@ -201,7 +201,7 @@ describe('an order that has ended', () => {
   });
 
   it('is kept for half a year after a refund by the format of 0.9, because the refund may still bounce', () => {
-    const sale = new Sale([FARE], BOOKS_ENTRY_FORMAT - 1);
+    const sale = new Sale([FARE], LEVEL_32_ENTRY_FORMAT - 1);
     sale.send(T0, follow('cancel', 'o'));
     sale.pay(T0);
     const back = { debt: 1, refund: 'r1' };
@@ -231,7 +231,7 @@ describe('an order that has ended', () => {
   it('is kept for half a year with an abandoned task by the format of 0.9, and for a day once that is resolved', () => {
     const givenUp = { told: { revision: 3, failure: 'no such mailbox' } };
     for (const settles of [false, true]) {
-      const sale = new Sale([FARE], BOOKS_ENTRY_FORMAT - 1);
+      const sale = new Sale([FARE], LEVEL_32_ENTRY_FORMAT - 1);
       sale.pay(T0);
       const refund = follow('refund', 'o');
       sale.send(T0, { ...refund, refund: { ...refund.refund, owed: 0 } });

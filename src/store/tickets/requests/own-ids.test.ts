@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeExpiry } from '../../../proto/generated-ids.js';
 import type { pb } from '../../../proto/index.js';
 import { plainKey, runKey } from '../../../proto/keys.js';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { REQUEST_TREE_BUCKET } from '../../state/physical-key.js';
 import { follow, MINUTE, publish, purchase, RUN, setSale, setSaleTimes, T0 } from '../testing/commands.js';
@@ -36,7 +36,7 @@ function sweep(replica: Replica, nowMs: number): number {
   return entries;
 }
 
-function published(format = BOOKS_ENTRY_FORMAT): Replica {
+function published(format = LEVEL_32_ENTRY_FORMAT): Replica {
   const replica = new Replica();
   replica.format = format;
   send(replica, START, 'publish', publish(), false);
@@ -51,8 +51,8 @@ const orderId = (notAfterMs: number): string => `0123456789abcdef-${encodeExpiry
 
 describe('an id that the caller chose', () => {
   it.each([
-    [BOOKS_ENTRY_FORMAT - 1, false],
-    [BOOKS_ENTRY_FORMAT, true],
+    [LEVEL_32_ENTRY_FORMAT - 1, false],
+    [LEVEL_32_ENTRY_FORMAT, true],
   ])('in entries of format %i is replayed after a day and a snapshot: %s', (format, isKept) => {
     const replica = published(format);
     send(replica, START, 'fill', fill('k'));
@@ -132,7 +132,7 @@ describe('an id that the caller chose', () => {
     const replica = published();
     send(replica, START, 'fill', fill('k'));
     replica.restart();
-    replica.format = BOOKS_ENTRY_FORMAT - 1;
+    replica.format = LEVEL_32_ENTRY_FORMAT - 1;
     send(replica, START, 'take', take('k'));
     sweep(replica, START + DAY_MS);
     expect(send(replica, START + DAY_MS, 'take', take('k')).repeated).toBe(true);

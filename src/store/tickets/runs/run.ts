@@ -16,6 +16,7 @@ import type { PagedBucket } from '../../state/paged-bucket.js';
 import { indexBucketOf } from '../../state/physical-key.js';
 import type { CacheEntry } from '../../state/row-cache.js';
 import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN, ROW_WAITLIST } from '../buckets.js';
+import type { GroupRules } from '../group-rules.js';
 import { PRIMARY_KEPT_MS } from '../limits.js';
 import { exchangeSeats, FREEING, type Revision } from '../orders/adjustment.js';
 import { borrowedSpan, stopBorrowing, takenSpans } from '../orders/borrowed-seats.js';
@@ -33,7 +34,7 @@ import {
   SOLD,
   type TicketStatus,
 } from '../orders/order.js';
-import { orderKeptMs, type RetentionRules } from '../orders/order-retention.js';
+import { orderKeptMs } from '../orders/order-retention.js';
 import { type GroupOutbox, pendingTasksOf } from '../orders/outbox.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
@@ -377,7 +378,7 @@ export class Run extends RunState {
    * Must be called after every change to an order. It sets the retention time, which starts once no ticket is live and no payment
    * or refund is pending.
    */
-  changed(record: OrderRecord, nowMs: number, rules: RetentionRules): void {
+  changed(record: OrderRecord, nowMs: number, rules: GroupRules): void {
     const { order } = record.outcome;
     this.#noteTasks(record);
     const linkedMs = order.links === undefined ? 0 : lastPaidDepartureMs(order.links);

@@ -57,7 +57,7 @@ function model(
   slacks: ReadonlyMap<Seat, number>,
   party: readonly Preference[],
   beside: readonly Seat[],
-  countsAisles: boolean,
+  prefersOneSideOfAisle: boolean,
 ): string[] | undefined {
   const free = [...slacks.keys()];
   const choices = COACHES.filter(({ number }) => (beside[0]?.coach ?? number) === number)
@@ -82,7 +82,7 @@ function model(
         seats,
         rank: [
           rows,
-          rows === 0 && countsAisles ? span(all.map(sideOf)) : 0,
+          rows === 0 && prefersOneSideOfAisle ? span(all.map(sideOf)) : 0,
           places,
           skipped,
           -sum(satisfied),
@@ -99,7 +99,7 @@ it.each([
   ['as it was published', PLAIN, true],
   ['after an amendment', AMENDED, true],
   ['whose aisles do not count yet', PLAIN, false],
-])('gives a party the seats that the rules prescribe, in a train %s', (_, layout, countsAisles) => {
+])('gives a party the seats that the rules prescribe, in a train %s', (_, layout, prefersOneSideOfAisle) => {
   const SEGMENTS = 6;
   const step = fc.record({
     from: fc.nat(SEGMENTS - 1),
@@ -128,12 +128,15 @@ it.each([
         }
         const occupied = SEATS.filter((seat) => !slacks.has(seat));
         const beside = company.flatMap((at) => occupied[at % occupied.length] ?? []);
-        const seats = inventory.choose(from, to, party, { seats: beside.map(positionOf), countsAisles });
+        const seats = inventory.choose(from, to, party, {
+          seats: beside.map(positionOf),
+          prefersOneSideOfAisle,
+        });
         const names = (positions: readonly number[] | undefined) =>
           positions?.map((seat) => layout.name(seat)).sort();
         const expected =
-          (beside.length > 0 ? model(slacks, party, beside, countsAisles) : undefined) ??
-          (party.length > 1 ? model(slacks, party, [], countsAisles) : undefined) ??
+          (beside.length > 0 ? model(slacks, party, beside, prefersOneSideOfAisle) : undefined) ??
+          (party.length > 1 ? model(slacks, party, [], prefersOneSideOfAisle) : undefined) ??
           names(inventory.choose(from, to, party));
         expect(names(seats)).toEqual(expected);
         expect(seats === undefined).toBe(slacks.size < party.length);
@@ -183,8 +186,11 @@ function randomSale(company: Company | undefined): { segments: number; needlessl
 }
 
 it('splits no party needlessly in a large sale, and loses under 2 % of the seat segments, under 1 % to the aisle', () => {
-  const together = randomSale({ seats: [], countsAisles: true });
-  const [acrossAisles, byFit] = [randomSale({ seats: [], countsAisles: false }), randomSale(undefined)];
+  const together = randomSale({ seats: [], prefersOneSideOfAisle: true });
+  const [acrossAisles, byFit] = [
+    randomSale({ seats: [], prefersOneSideOfAisle: false }),
+    randomSale(undefined),
+  ];
   expect(byFit.needlesslySplit).toBeGreaterThan(50);
   expect(together.needlesslySplit).toBe(0);
   expect(together.segments / byFit.segments).toBeGreaterThan(0.98);

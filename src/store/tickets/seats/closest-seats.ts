@@ -9,6 +9,7 @@
  *
  * The candidates are the sequences of free seats that skip no free seat, because skipping one never brings a party closer.
  */
+import type { GroupRules } from '../group-rules.js';
 import { assignSeats, countSatisfied, type Preference } from './seat-choice.js';
 import type { SeatLayout } from './seat-layout.js';
 
@@ -16,15 +17,9 @@ import type { SeatLayout } from './seat-layout.js';
 export interface Company {
   /** The seats that other passengers of the party already have. */
   readonly seats: readonly number[];
-  readonly countsAisles: boolean;
+  readonly prefersOneSideOfAisle: boolean;
   /** Moves rule 3 to the top, for a passenger who leaves a seat only because of a preference. */
   readonly isPreferenceFirst?: boolean;
-}
-
-/** The rules of seating that depend on the group's entry format. */
-export interface SeatingRules {
-  readonly seatsTogether: boolean;
-  readonly countsAisles: boolean;
 }
 
 /** A row has at most 26 letters, and therefore fewer aisles than this. */
@@ -35,10 +30,10 @@ const AISLES_LIMIT = 26;
  * @param seats the seat of each passenger of the party who has one
  */
 export const companyOf = (
-  { seatsTogether, countsAisles }: SeatingRules,
+  { seatsTogether, prefersOneSideOfAisle }: GroupRules,
   seats: readonly (number | undefined)[] = [],
 ): Company | undefined =>
-  seatsTogether ? { seats: seats.filter((seat) => seat !== undefined), countsAisles } : undefined;
+  seatsTogether ? { seats: seats.filter((seat) => seat !== undefined), prefersOneSideOfAisle } : undefined;
 
 /** The seats among which a party is placed. */
 export interface Candidates {
@@ -63,7 +58,7 @@ export function closestSeats(
   const [nearFirst, nearLast] = [Math.min(count, ...near), Math.max(0, ...near)];
   const size = party.length;
   const preferences = party.filter((preference) => preference !== undefined).length;
-  const aisleDistance = company.countsAisles ? count : 0;
+  const aisleDistance = company.prefersOneSideOfAisle ? count : 0;
   const leastDistance = size - 1 + (size > layout.widestSide ? aisleDistance : 0);
 
   /** The last free seats that the search has passed. */

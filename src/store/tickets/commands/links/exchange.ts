@@ -32,7 +32,7 @@ export function exchangedOrder(
   next: Pick<pb.Purchase.$Properties, 'links'>,
 ): OrderRecord | undefined {
   const reference = replacedOrder(next);
-  if (reference === undefined || !at.state.recordsFacts) return undefined;
+  if (reference === undefined || !at.state.rules.exchangesOnOneRun) return undefined;
   const orderId = parseOrderReference(reference)?.orderId ?? '';
   const old =
     reference === referenceOf(run, orderId) ? run.requests.get(requestRow(caller, orderId)) : undefined;
@@ -76,7 +76,12 @@ export function exchangeSeatsFor(
   const others =
     moving.passengers.length === 0
       ? []
-      : seatsFor(inventory, run.blocks.quotaSeats(className, from, to), moving, companyOf(at.state, kept));
+      : seatsFor(
+          inventory,
+          run.blocks.quotaSeats(className, from, to),
+          moving,
+          companyOf(at.state.rules, kept),
+        );
   if (!Array.isArray(others)) return { seats: others };
   return { seats: kept.map((seat) => seat ?? others.shift()!), borrowed: { tickets, boughtFrom, boughtTo } };
 }

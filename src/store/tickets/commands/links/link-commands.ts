@@ -73,7 +73,7 @@ export function transferTickets(
   const link = known ?? linkOf({ reference: to, kind: 'change', role: 'primary', departureMs });
   Object.assign(link, { amount, refund, passengerIds, pendingMs: amount > 0 ? at.nowMs : 0 });
   if (known === undefined) order.links = [...(order.links ?? []), link];
-  if (at.state.followsDisruptions && rest > refund) run.noteLinkedDeparture(departureMs);
+  if (at.state.rules.refundsChangeFees && rest > refund) run.noteLinkedDeparture(departureMs);
   at.state.markers.add(ROW_LINKS);
   applyStep(at, run, record, stepFor(order, orderState(order), 'Transfer'), { tickets, amount: refund });
 }

@@ -30,7 +30,7 @@ export function leaveQueueIfClosed(at: Applying, run: Run, record: OrderRecord):
 export function retimeWait(at: Applying, run: Run, record: OrderRecord): void {
   const { order } = record.outcome;
   const { waitUntilMs = 0, waitClosesMs = waitUntilMs } = order;
-  if (!at.state.followsDisruptions || !isQueued(order)) return;
+  if (!at.state.rules.retimesWaits || !isQueued(order)) return;
   const closesMs = Math.min(waitUntilMs, departureOf(order, run.presentPlan) - WAIT_CLOSES_BEFORE_MS);
   if (closesMs === waitClosesMs) return;
   if (closesMs < waitUntilMs) order.waitClosesMs = closesMs;

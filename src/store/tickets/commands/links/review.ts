@@ -40,7 +40,7 @@ export function requestFeeRefund(
   order: Order,
   waiver: string | null | undefined,
 ): void {
-  if (state.followsDisruptions && replacedOrder(order) !== undefined && returnsChangeFee(waiver))
+  if (state.rules.refundsChangeFees && replacedOrder(order) !== undefined && returnsChangeFee(waiver))
     addReviewTask(order, nowMs);
 }
 

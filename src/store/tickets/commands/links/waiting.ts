@@ -70,7 +70,7 @@ function serve(at: Applying, run: Run, { key, className, fromStop, toStop, prefe
     run.classOf(order),
     run.blocks.quotaSeats(className, fromStop, toStop),
     wanted,
-    companyOf(at.state),
+    companyOf(at.state.rules),
   );
   run.seat(record, Array.isArray(seats) ? seats : fail('a waiter that fits got no seats'));
   if (order.money?.state === PAID)

@@ -1,6 +1,6 @@
 /** Tests the rules that keep a paying buyer informed, and the money of an order in the books. */
 import { describe, expect, it } from 'vitest';
-import { BOOKS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { getOrder, missingOrder } from '../reads/reads.js';
 import { follow, MINUTE, publish, purchase, RUN, report, T0 } from '../testing/commands.js';
@@ -31,8 +31,8 @@ function orderOf(replica: Replica, orderId: string) {
 }
 
 describe.each([
-  [BOOKS_ENTRY_FORMAT - 1, false],
-  [BOOKS_ENTRY_FORMAT, true],
+  [LEVEL_32_ENTRY_FORMAT - 1, false],
+  [LEVEL_32_ENTRY_FORMAT, true],
 ])('with entries of format %i', (format, isNew) => {
   it(`the notifications of a paid order are pending in the mode open: ${isNew}`, () => {
     const replica = sold(format);
