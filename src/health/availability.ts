@@ -10,13 +10,13 @@ import {
 } from '../rules/cluster/selling-quorum.js';
 import { plural } from '../text/format.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf } from './cluster-view.js';
-import { lacksSpace } from './disk-space.js';
-import { leaderNodeOf, Network } from './network.js';
-import type { Blocker } from './on-sale.js';
-import { stoppedGroups } from './possible-losses.js';
+import { stoppedGroups } from './groups/possible-losses.js';
+import { lacksSpace } from './nodes/disk-space.js';
+import { leaderNodeOf, Network } from './nodes/network.js';
 import type { Problem } from './problem.js';
-import { needsServices, type SalesView } from './sales.js';
-import { awaitedServices, type ServiceView } from './services.js';
+import { awaitedServices, type ServiceView } from './processes/services.js';
+import type { Blocker } from './sales/on-sale.js';
+import { needsServices, type SalesView } from './sales/sales.js';
 
 export interface Availability {
   /** `unknown` means that nothing is known to stop all sales, but no ticket on sale was seen either. */

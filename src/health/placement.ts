@@ -5,7 +5,7 @@
  */
 import { type NodeInfo, type PlacementOperator, type RailkvClient, RailkvError } from '../client/index.js';
 import { NODE_TIMEOUT_MS } from './cluster-view.js';
-import { type Replication, replicationOf } from './replication.js';
+import { type Replication, replicationOf } from './groups/replication.js';
 
 export interface PlacementStatus {
   /** The placement driver's view of each node, by node id. */

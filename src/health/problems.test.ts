@@ -6,7 +6,7 @@ import { EXIT } from '../proto/exit-codes.js';
 import { lineKey, prefixEnd } from '../proto/keys.js';
 import { viewCluster } from './cluster-view.js';
 import { problemsOf } from './problems.js';
-import { viewSales } from './sales.js';
+import { viewSales } from './sales/sales.js';
 
 type Nodes = Readonly<Record<string, ReturnType<typeof sampleNode> | undefined>>;
 

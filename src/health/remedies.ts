@@ -16,11 +16,11 @@ import { overlaps } from '../rules/cluster/range-map.js';
 import { commitQuorumOf, electionQuorumOf } from '../rules/quorums.js';
 import { isCallerRefused } from './caller-refused.js';
 import { type ClusterView, conditionOf, type GroupView, laggingOf, type NodeView } from './cluster-view.js';
-import { startNode } from './jobs.js';
-import { declaredLost, refusedNodes } from './lost-nodes.js';
-import { leaderNodeOf, Network } from './network.js';
-import { stateOf } from './node-state.js';
+import { declaredLost, refusedNodes } from './nodes/lost-nodes.js';
+import { leaderNodeOf, Network } from './nodes/network.js';
+import { stateOf } from './nodes/node-state.js';
 import type { PlacementStatus } from './placement.js';
+import { startNode } from './processes/jobs.js';
 import type { Step } from './step.js';
 
 /** A single peer cannot outvote a node, so either of their clocks may be the wrong one. */

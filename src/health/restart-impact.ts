@@ -3,7 +3,7 @@ import { type ClusterFacts, sellsNow, sellsWithout } from '../rules/cluster/sell
 import { plural } from '../text/format.js';
 import { clusterFacts, groupFacts } from './availability.js';
 import type { ClusterView } from './cluster-view.js';
-import { Network } from './network.js';
+import { Network } from './nodes/network.js';
 
 /**
  * A group that needs the node even when all its voters are fit, such as one with a single replica, does not count, because no repair could

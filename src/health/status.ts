@@ -2,12 +2,12 @@
 import type { RailkvClient, WithdrawalSummary } from '../client/index.js';
 import { type Availability, availabilityOf } from './availability.js';
 import { viewCluster } from './cluster-view.js';
+import { askUnseen } from './groups/unseen-groups.js';
 import { askPlacement, ifAvailable, type PlacementStatus, type PlacementUnavailable } from './placement.js';
 import type { Problem } from './problem.js';
 import { problemsOf } from './problems.js';
-import type { RoomCheck } from './room-openings.js';
-import { type SalesView, viewSales } from './sales.js';
-import { askUnseen } from './unseen-groups.js';
+import type { RoomCheck } from './sales/room-openings.js';
+import { type SalesView, viewSales } from './sales/sales.js';
 
 export interface ClusterStatus {
   readonly view: SalesView;

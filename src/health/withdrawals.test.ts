@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { SalesView } from './sales.js';
+import type { SalesView } from './sales/sales.js';
 import { withdrawalProblems } from './withdrawals.js';
 
 const none = { holders: 0, latestMs: 0, checksum: 10 };

@@ -1,9 +1,9 @@
 /** Finds the processes that do not refuse the same withdrawn holders as the others. */
 import type { WithdrawalSummary } from '../client/index.js';
 import { plural } from '../text/format.js';
-import { gatewaysOf } from './gateways.js';
 import type { Problem } from './problem.js';
-import type { SalesView } from './sales.js';
+import { gatewaysOf } from './processes/gateways.js';
+import type { SalesView } from './sales/sales.js';
 
 interface Holder {
   readonly name: string;

@@ -4,7 +4,11 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { renderTally, unpublishedAdvice } from '../../src/cli/commands/timetable/import-report.js';
 import { runWith } from '../../src/cli/testing/fakes.js';
-import { ambiguousProblems, findAmbiguous, unamendedProblems } from '../../src/health/ambiguous-trains.js';
+import {
+  ambiguousProblems,
+  findAmbiguous,
+  unamendedProblems,
+} from '../../src/health/sales/ambiguous-trains.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { recordUnamended } from '../../src/railway/timetable/amend/unamended-record.js';
 import type { Tally } from '../../src/railway/timetable/publish/tally.js';

@@ -1,7 +1,7 @@
 /** `railkv leaders show|prefer|clear`: manages the zones in which the leaders of the cluster or of a line should be. */
 import type { Command } from '@commander-js/extra-typings';
 import { viewCluster } from '../../health/cluster-view.js';
-import { describeLeaderZone, leaderZoneStatuses, scopeOf } from '../../health/leader-zones.js';
+import { describeLeaderZone, leaderZoneStatuses, scopeOf } from '../../health/groups/leader-zones.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';

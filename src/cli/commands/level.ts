@@ -1,7 +1,7 @@
 /** `railkv level hold|release`: keeps the cluster level from rising, so that an upgrade can be taken back. */
 import type { Command } from '@commander-js/extra-typings';
 import { clusterLevel, viewCluster } from '../../health/cluster-view.js';
-import { pendingLevel } from '../../health/level-hold.js';
+import { pendingLevel } from '../../health/upgrade/level-hold.js';
 import { FLOOR_LEVEL } from '../../proto/versions.js';
 import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
 import { addExamples, type Cli } from '../cli.js';

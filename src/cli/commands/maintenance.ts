@@ -1,7 +1,7 @@
 /** `railkv maintenance on|off`: pauses the placement driver during work on the machines. */
 import type { Command } from '@commander-js/extra-typings';
 import type { PlacementOperator } from '../../client/index.js';
-import { describeProgress, isOfNode, kindOf, subjectOf } from '../../health/operators.js';
+import { describeProgress, isOfNode, kindOf, subjectOf } from '../../health/groups/operators.js';
 import { plural } from '../../text/format.js';
 import { addExamples, type Cli } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';

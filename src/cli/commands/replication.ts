@@ -1,13 +1,13 @@
 /** `railkv replication [show|set]`: shows and changes the number of replicas and the ack quorum of new groups, or of all groups. */
 import type { Command } from '@commander-js/extra-typings';
 import type { OperationsApi, RailkvClient, VoteCounts } from '../../client/index.js';
-import { verdictOf } from '../../health/operators.js';
+import { verdictOf } from '../../health/groups/operators.js';
 import {
   groupsIn,
   type Replication,
   type ReplicationShape,
   replicationOf,
-} from '../../health/replication.js';
+} from '../../health/groups/replication.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { placementReplicasFor } from '../../rules/cluster/placement-size.js';

@@ -1,6 +1,6 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from '@commander-js/extra-typings';
-import { tryServices } from '../../health/outbox.js';
+import { tryServices } from '../../health/processes/outbox.js';
 import { SALES_MODES, type SalesMode, salesToWire } from '../../proto/placement-names.js';
 import { agencyOf } from '../../rules/orders/sellers.js';
 import { CommandFailed } from '../../text/command-failed.js';

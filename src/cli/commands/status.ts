@@ -1,7 +1,5 @@
 /** `railkv status`: shows the cluster's problems, nodes and groups. */
 import type { Command } from '@commander-js/extra-typings';
-import { type AheadGroup, aheadGroups } from '../../health/ahead-groups.js';
-import { backupOf, describeBackup } from '../../health/backup.js';
 import {
   clusterLevel,
   type GroupView,
@@ -9,15 +7,21 @@ import {
   type NodeView,
   replicaJson,
 } from '../../health/cluster-view.js';
-import { describeJob } from '../../health/jobs.js';
-import { describeLeaderZone, type LeaderZoneStatus, leaderZoneStatuses } from '../../health/leader-zones.js';
-import { describeOutbox, outboxStatsOf } from '../../health/outbox.js';
+import { type AheadGroup, aheadGroups } from '../../health/groups/ahead-groups.js';
+import {
+  describeLeaderZone,
+  type LeaderZoneStatus,
+  leaderZoneStatuses,
+} from '../../health/groups/leader-zones.js';
+import { type WeakerGroup, weakerGroups } from '../../health/groups/weaker-groups.js';
 import { ifAvailable, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
 import type { Problem } from '../../health/problem.js';
 import { needsAttention } from '../../health/problems.js';
-import type { SalesView } from '../../health/sales.js';
+import { backupOf, describeBackup } from '../../health/processes/backup.js';
+import { describeJob } from '../../health/processes/jobs.js';
+import { describeOutbox, outboxStatsOf } from '../../health/processes/outbox.js';
+import type { SalesView } from '../../health/sales/sales.js';
 import { askStatus, type ClusterStatus } from '../../health/status.js';
-import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
 import { ownWithdrawals } from '../../ops/launch/own-withdrawals.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { formatElapsed, plural } from '../../text/format.js';

@@ -5,7 +5,7 @@ import { describe } from '../../env/describe.js';
 import { NODE_TIMEOUT_MS } from '../../health/cluster-view.js';
 import { diagnose } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
-import { withoutBuyers } from '../../health/outbox.js';
+import { withoutBuyers } from '../../health/processes/outbox.js';
 import { askStatus, statusOf } from '../../health/status.js';
 import { readClusterFile, withoutSecretSources } from '../../ops/local-cluster/cluster-file.js';
 import { plural } from '../../text/format.js';

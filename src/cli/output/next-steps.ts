@@ -3,7 +3,7 @@
  * type ensures that every reason has an entry.
  */
 
-import { tryServices } from '../../health/outbox.js';
+import { tryServices } from '../../health/processes/outbox.js';
 import { describeStep, FREE_CONNECTIONS, NO_NODE_RESPONDS } from '../../health/step.js';
 import { wasRejectedByListener } from '../../proto/connection-faults.js';
 import type { RailkvError, Reason } from '../../proto/errors.js';

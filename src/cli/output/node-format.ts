@@ -2,8 +2,8 @@
 
 import type { NodeInfo, NodeStatus, RailkvClient } from '../../client/index.js';
 import { certificateDaysLeft } from '../../health/cluster-view.js';
-import { firstDue } from '../../health/credentials.js';
-import { healthOf, labelsOf, lifecycleOf, type StateWord, stateOf } from '../../health/node-state.js';
+import { healthOf, labelsOf, lifecycleOf, type StateWord, stateOf } from '../../health/nodes/node-state.js';
+import { firstDue } from '../../health/processes/credentials.js';
 import { plural } from '../../text/format.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';

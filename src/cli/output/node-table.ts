@@ -1,7 +1,7 @@
 /** Renders the node table of `railkv status`. Optional columns appear only if some node has a value for them. */
 import type { CredentialReport, NodeInfo } from '../../client/index.js';
 import { certificateDaysLeft, type NodeView } from '../../health/cluster-view.js';
-import { healthOf, nodeStateWords, stateOf } from '../../health/node-state.js';
+import { healthOf, nodeStateWords, stateOf } from '../../health/nodes/node-state.js';
 import type { PlacementStatus } from '../../health/placement.js';
 import { formatBytes, formatElapsed } from '../../text/format.js';
 import type { Colours } from './colour.js';

@@ -1,11 +1,11 @@
 /** Lists the checks of `railkv doctor`, most important first, and runs them. */
 
-import { backupProblems } from '../backup.js';
-import { gatewayCredentialProblems } from '../credentials.js';
-import { outboxProblems } from '../outbox.js';
+import { stalledProblems } from '../groups/replication.js';
 import { nodeProblems } from '../problems.js';
-import { stalledProblems } from '../replication.js';
-import { isTimetableNote, salesProblems } from '../sales.js';
+import { backupProblems } from '../processes/backup.js';
+import { gatewayCredentialProblems } from '../processes/credentials.js';
+import { outboxProblems } from '../processes/outbox.js';
+import { isTimetableNote, salesProblems } from '../sales/sales.js';
 import { withdrawalProblems } from '../withdrawals.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';

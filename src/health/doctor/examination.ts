@@ -1,9 +1,9 @@
 /** Collects the input of `railkv doctor`: the view that `status` shows, the placement group's routes, and the lines. */
 import type { RailkvClient, Route } from '../../client/index.js';
 import { viewCluster } from '../cluster-view.js';
+import { withUnseen } from '../groups/unseen-groups.js';
 import { askPlacement, ifAvailable, type PlacementStatus } from '../placement.js';
-import { type SalesView, viewSales } from '../sales.js';
-import { withUnseen } from '../unseen-groups.js';
+import { type SalesView, viewSales } from '../sales/sales.js';
 
 export interface Examination {
   readonly view: SalesView;

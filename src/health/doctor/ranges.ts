@@ -3,7 +3,7 @@ import type { Epoch, KeyRange, Route } from '../../client/index.js';
 import { compareKeys, lineKey, PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
 import { compareEnds, overlappingPairs } from '../../rules/cluster/range-map.js';
 import type { ClusterView, GroupView } from '../cluster-view.js';
-import { followsRecovery, leadersSharingKeys } from '../recovery-conflicts.js';
+import { followsRecovery, leadersSharingKeys } from '../groups/recovery-conflicts.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 

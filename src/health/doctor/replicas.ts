@@ -1,7 +1,7 @@
 /** Checks that replicas exist exactly on their group's members, keep up with the leader, and are identical at the same log index. */
 import type { NodeStatus } from '../../client/index.js';
 import type { GroupView, NodeView, ReplicaView } from '../cluster-view.js';
-import { stepForDiverged } from '../diverged.js';
+import { stepForDiverged } from '../groups/diverged.js';
 import { describeStep } from '../step.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';

@@ -1,8 +1,8 @@
 /** `railkv backup base`. It needs neither the target nor the key, because the running backup process saves the base. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { backupOf } from '../../../health/backup.js';
 import { viewCluster } from '../../../health/cluster-view.js';
+import { backupOf } from '../../../health/processes/backup.js';
 import { BASE_REQUEST_KEY } from '../../../ops/backup/backup-keys.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';

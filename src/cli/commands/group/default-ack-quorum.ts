@@ -3,7 +3,7 @@
  * the existing groups must remain changeable while group 0 has no leader.
  */
 import { RailkvError } from '../../../client/index.js';
-import { replicationOf } from '../../../health/replication.js';
+import { replicationOf } from '../../../health/groups/replication.js';
 import type { Invocation } from '../../invocation.js';
 
 export interface DefaultChange {

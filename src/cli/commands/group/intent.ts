@@ -2,7 +2,7 @@
 
 import type { OperationsApi, RailkvClient, VoteCounts } from '../../../client/index.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
-import { resultOf } from '../../../health/operators.js';
+import { resultOf } from '../../../health/groups/operators.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { REQUEST_KINDS } from '../../../proto/placement-names.js';

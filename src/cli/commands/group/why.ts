@@ -1,6 +1,12 @@
 /** `railkv group why`: prints the placement driver's explanation of where a group's replicas are and what it will do next. */
 import type { OperationsApi } from '../../../client/index.js';
-import { describeProgress, kindOf, resultOf, type Verdict, verdictOf } from '../../../health/operators.js';
+import {
+  describeProgress,
+  kindOf,
+  resultOf,
+  type Verdict,
+  verdictOf,
+} from '../../../health/groups/operators.js';
 import { plural } from '../../../text/format.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Colours } from '../../output/colour.js';

@@ -5,8 +5,8 @@
 
 import type { Command } from '@commander-js/extra-typings';
 import { type NodeChangeOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { labelsOf, stateOf } from '../../../health/node-state.js';
-import { isRunning } from '../../../health/operators.js';
+import { isRunning } from '../../../health/groups/operators.js';
+import { labelsOf, stateOf } from '../../../health/nodes/node-state.js';
 import type { NodeState } from '../../../proto/placement-names.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';

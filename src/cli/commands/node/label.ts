@@ -4,7 +4,7 @@
  */
 
 import { compareText } from '../../../env/sorted.js';
-import { formatLabels, labelsOf, stateOf } from '../../../health/node-state.js';
+import { formatLabels, labelsOf, stateOf } from '../../../health/nodes/node-state.js';
 import { labelOf } from '../../../ops/launch/node/join-request.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';

@@ -3,8 +3,8 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { NodeInfo, NodeStatus, RailkvClient } from '../../../client/index.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
-import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
-import { describeProgress, subjectOf } from '../../../health/operators.js';
+import { describeProgress, subjectOf } from '../../../health/groups/operators.js';
+import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/nodes/node-state.js';
 import { OPERATORS_COUNTED } from '../../../health/placement.js';
 import { labelOf } from '../../../ops/launch/node/join-request.js';
 import { ignoreRefusal } from '../../../proto/errors.js';

@@ -10,7 +10,7 @@ import {
   isRunning,
   resultOf,
   subjectOf,
-} from '../../../health/operators.js';
+} from '../../../health/groups/operators.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { Invocation } from '../../invocation.js';

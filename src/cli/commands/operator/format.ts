@@ -1,6 +1,6 @@
 /** Formats the kind, progress and result of operators (multi-step changes run by the placement driver) as text and JSON. */
 import type { PlacementOperator } from '../../../client/index.js';
-import { describeResult, isOfNode, kindOf, resultOf, stepsOf } from '../../../health/operators.js';
+import { describeResult, isOfNode, kindOf, resultOf, stepsOf } from '../../../health/groups/operators.js';
 import { plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
 import type { Json } from '../../output/json.js';

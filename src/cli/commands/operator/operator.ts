@@ -9,7 +9,7 @@ import {
   resultOf,
   stepsOf,
   subjectOf,
-} from '../../../health/operators.js';
+} from '../../../health/groups/operators.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';

@@ -4,7 +4,7 @@ import { involvePayments, resumeRecovered, surveyLosses } from '../../../client/
 import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import { RailkvError } from '../../../client/index.js';
 import { awaitsReconciliation, restoreRecords } from '../../../client/kv/restore-records.js';
-import { needsServices } from '../../../health/sales.js';
+import { needsServices } from '../../../health/sales/sales.js';
 import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
 import { addExamples, type Cli } from '../../cli.js';
 import type { Invocation } from '../../invocation.js';

@@ -1,6 +1,6 @@
 /** Compares a waiting room with the timetable for the commands that create or change it. Unlike `railkv status`, they list every line. */
 import { RailkvError, type RoomSettings } from '../../../client/index.js';
-import { roomProblems } from '../../../health/room-openings.js';
+import { roomProblems } from '../../../health/sales/room-openings.js';
 import {
   type Comparison,
   departureDay,
@@ -8,7 +8,7 @@ import {
   type RoomRuns,
   readRoomRuns,
   runNames,
-} from '../../../health/room-runs.js';
+} from '../../../health/sales/room-runs.js';
 import { hasAddedRun } from '../../../rules/orders/rooms.js';
 import { plural } from '../../../text/format.js';
 import { confirm } from '../../confirm.js';

@@ -7,8 +7,8 @@ import type { RailkvClient } from '../../../client/index.js';
 import type { StopSignals } from '../../../env/stop-signals.js';
 import type { Problem } from '../../../health/problem.js';
 import { problemsAtStart } from '../../../health/problems.js';
-import { viewSales } from '../../../health/sales.js';
-import { watchServices } from '../../../health/watch.js';
+import { watchServices } from '../../../health/processes/watch.js';
+import { viewSales } from '../../../health/sales/sales.js';
 import { newInFile, othersOf } from '../../../ops/launch/node/file-node.js';
 import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import {

@@ -1,6 +1,6 @@
 /** Decides which node each pod gets in a new revision of the release, and refuses a revision that could take a quorum away. */
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
-import { stateOf } from '../../../health/node-state.js';
+import { stateOf } from '../../../health/nodes/node-state.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { Kubernetes } from './api.js';
 import type { NodeRecord, RecordedNode } from './node-record.js';

@@ -2,7 +2,7 @@
 
 import type { Cluster, NodeInfo } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
-import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../../health/node-state.js';
+import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../../health/nodes/node-state.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { trustCommand } from '../../../text/trust-command.js';
 import type { ClusterConfig } from '../../config/cluster-config.js';

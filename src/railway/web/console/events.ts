@@ -1,6 +1,6 @@
 /** Compares two polls of a cluster's status, and describes what happened between them: failures, elections, moves and recoveries. */
 import type { NodeView } from '../../../health/cluster-view.js';
-import type { StateWord } from '../../../health/node-state.js';
+import type { StateWord } from '../../../health/nodes/node-state.js';
 import type { ClusterStatus } from '../../../health/status.js';
 import { plural } from '../../../text/format.js';
 

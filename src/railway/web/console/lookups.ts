@@ -16,7 +16,7 @@ import { inParallel } from '../../../env/in-parallel.js';
 import { sleep } from '../../../env/sleep.js';
 import { type DoctorReport, runChecks } from '../../../health/doctor/diagnosis.js';
 import { examine } from '../../../health/doctor/examination.js';
-import { withoutBuyers } from '../../../health/outbox.js';
+import { withoutBuyers } from '../../../health/processes/outbox.js';
 import { lookUpNames } from '../../sales/texts/names.js';
 import type { Gateway } from '../gateway.js';
 import { type GatewayLoad, GatewayLoadReader, type MetricsSource } from './gateway-load.js';

@@ -4,10 +4,10 @@
  */
 import type { RailkvClient } from '../../../client/index.js';
 import type { Timer } from '../../../env/env.js';
-import { withoutBuyers } from '../../../health/outbox.js';
 import { ifAvailable } from '../../../health/placement.js';
+import { withoutBuyers } from '../../../health/processes/outbox.js';
 import { type Rates, ratesBetween, type Sample, sampleNodes } from '../../../health/rates.js';
-import { RoomCheck } from '../../../health/room-openings.js';
+import { RoomCheck } from '../../../health/sales/room-openings.js';
 import { askStatus, type ClusterStatus, statusOf } from '../../../health/status.js';
 import type { Gateway } from '../gateway.js';
 import { type Change, changesBetween } from './events.js';

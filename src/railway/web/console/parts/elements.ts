@@ -1,6 +1,6 @@
 /** The small elements that the console's screens are made of: cards, tables, figures, labels and page links. */
 import { html } from 'hono/html';
-import type { StateWord } from '../../../../health/node-state.js';
+import type { StateWord } from '../../../../health/nodes/node-state.js';
 import type { Content, Html, Page } from '../page.js';
 import type { Reading } from '../shared-read.js';
 

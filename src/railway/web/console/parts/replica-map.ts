@@ -5,8 +5,8 @@
 import { html } from 'hono/html';
 import type { PlacementOperator } from '../../../../client/index.js';
 import { type GroupView, lagOf, type NodeView } from '../../../../health/cluster-view.js';
-import { nodeStateWords } from '../../../../health/node-state.js';
-import { describeProgress, isOfNode } from '../../../../health/operators.js';
+import { describeProgress, isOfNode } from '../../../../health/groups/operators.js';
+import { nodeStateWords } from '../../../../health/nodes/node-state.js';
 import { ifAvailable } from '../../../../health/placement.js';
 import type { ClusterStatus } from '../../../../health/status.js';
 import { stepFromWire } from '../../../../proto/operator-steps.js';

@@ -1,7 +1,7 @@
 /** The console's screens of the Raft groups: the map of all replicas, filtered and paged, and one group with its placement explained. */
 import { html } from 'hono/html';
 import { type GroupView, lagOf } from '../../../../health/cluster-view.js';
-import { type Verdict, verdictOf } from '../../../../health/operators.js';
+import { type Verdict, verdictOf } from '../../../../health/groups/operators.js';
 import { isShared, lineRange } from '../../../../rules/cluster/line-ranges.js';
 import { overlaps } from '../../../../rules/cluster/range-map.js';
 import { plural } from '../../../../text/format.js';

@@ -12,7 +12,7 @@ import {
   resultOf,
   stepsOf,
   subjectOf,
-} from '../../../../health/operators.js';
+} from '../../../../health/groups/operators.js';
 import type { PlacementStatus } from '../../../../health/placement.js';
 import { formatElapsed } from '../../../../text/format.js';
 import type { Content, Html, Page, Screen } from '../page.js';

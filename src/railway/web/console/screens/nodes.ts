@@ -2,9 +2,9 @@
 import { html } from 'hono/html';
 import type { NodeStatus } from '../../../../client/index.js';
 import { certificateDaysLeft, type NodeView } from '../../../../health/cluster-view.js';
-import { formatLabels, labelsOf } from '../../../../health/node-state.js';
+import { formatLabels, labelsOf } from '../../../../health/nodes/node-state.js';
 import { ifAvailable } from '../../../../health/placement.js';
-import type { ServiceView } from '../../../../health/services.js';
+import type { ServiceView } from '../../../../health/processes/services.js';
 import { formatBytes, formatElapsed, plural } from '../../../../text/format.js';
 import type { Content, Html, Page, Screen } from '../page.js';
 import { bar, card, count, empty, paged, pill, table } from '../parts/elements.js';

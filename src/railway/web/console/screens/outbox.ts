@@ -1,6 +1,6 @@
 /** The console's screen of the outbox: pending payments, refunds and notifications. It counts orders and names none. */
 import { html } from 'hono/html';
-import { outboxProblems, outboxStatsOf } from '../../../../health/outbox.js';
+import { outboxProblems, outboxStatsOf } from '../../../../health/processes/outbox.js';
 import { formatElapsed } from '../../../../text/format.js';
 import type { Html, Page, Screen } from '../page.js';
 import { card, count, figures, table } from '../parts/elements.js';

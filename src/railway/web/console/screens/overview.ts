@@ -1,9 +1,9 @@
 /** The console's first screen, on which a viewer can follow a failure and its repair, and the screen that lists all problems. */
 import { html } from 'hono/html';
 import { clusterLevel } from '../../../../health/cluster-view.js';
-import { outboxStatsOf } from '../../../../health/outbox.js';
 import { ifAvailable } from '../../../../health/placement.js';
 import { needsAttention } from '../../../../health/problems.js';
+import { outboxStatsOf } from '../../../../health/processes/outbox.js';
 import type { ClusterStatus } from '../../../../health/status.js';
 import { plural } from '../../../../text/format.js';
 import type { Content, Html, Page, Screen } from '../page.js';

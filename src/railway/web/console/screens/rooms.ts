@@ -1,7 +1,7 @@
 /** The console's screen of the waiting rooms: how many buyers wait, and how fast they are admitted. */
 import { html } from 'hono/html';
 import type { Room } from '../../../../client/index.js';
-import type { StateWord } from '../../../../health/node-state.js';
+import type { StateWord } from '../../../../health/nodes/node-state.js';
 import { remainingMsOf } from '../../../../rules/orders/rooms.js';
 import { formatElapsed, formatRate } from '../../../../text/format.js';
 import { shellWord } from '../../../../text/shell-word.js';

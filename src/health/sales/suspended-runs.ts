@@ -1,0 +1,63 @@
+/** Finds the runs that a realtime feed has suspended, and whose cancellation is neither confirmed nor taken back. */
+import type { CallOptions, Line, RailkvClient, RunSummary } from '../../client/index.js';
+import { inParallel } from '../../env/in-parallel.js';
+import { compareText } from '../../env/sorted.js';
+import { expectedMs } from '../../rules/trains/expected-times.js';
+import { plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
+import { dateIn } from '../../text/time-zones.js';
+import type { Problem } from '../problem.js';
+
+/** A follower cancels a suspended run 30 minutes after its expected arrival, or leaves it to a person. */
+const OVERDUE_MS = 3_600_000;
+const READS_IN_FLIGHT = 16;
+const NAMED_MAX = 5;
+
+/** @throws RailkvError if a read fails. */
+export async function findSuspended(
+  client: RailkvClient,
+  lines: readonly Line[],
+  call: CallOptions,
+): Promise<RunSummary[]> {
+  const found: RunSummary[] = [];
+  await inParallel(lines, READS_IN_FLIGHT, async ({ line }) => {
+    for await (const run of client.tickets.runs(line, { ...call, suspended: true }))
+      if (run.suspended) found.push(run);
+  });
+  return found.sort((a, b) => a.departureMs - b.departureMs || compareText(a.run.train, b.run.train));
+}
+
+/** A suspension is only a note while its train is still due. Later it is a problem, because its passengers wait for their money. */
+export function suspensionProblems(runs: readonly RunSummary[], nowMs: number): Problem[] {
+  const isOverdue = ({ arrivalMs, arrivalDelayS }: RunSummary): boolean =>
+    nowMs >= expectedMs(arrivalMs, arrivalDelayS) + OVERDUE_MS;
+  return [
+    ...problemOf(
+      'suspension-overdue',
+      runs.filter(isOverdue),
+      'long after the arrival, and no passenger is refunded',
+    ),
+    ...problemOf(
+      'run-suspended',
+      runs.filter((run) => !isOverdue(run)),
+      'because of an unconfirmed cancellation',
+    ),
+  ];
+}
+
+function problemOf(kind: Problem['kind'], runs: readonly RunSummary[], why: string): Problem[] {
+  if (runs[0] === undefined) return [];
+  const { run: first, fromTimezone = 'UTC', departureMs } = runs[0];
+  const otherDay = dateIn(fromTimezone, departureMs) === first.date ? '' : ' --other-day';
+  const names = runs.slice(0, NAMED_MAX).map(({ run }) => `${run.train} on ${run.date}`);
+  const more = runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '';
+  const flags = `--train ${shellWord(first.train)} --date ${first.date} --line ${shellWord(first.line)}`;
+  return [
+    {
+      kind,
+      subject: 'timetable',
+      message: `${plural(runs.length, 'train')} ${runs.length === 1 ? 'is' : 'are'} suspended ${why}: ${names.join(', ')}${more}`,
+      next: `to confirm a cancellation: railkv run cancel ${flags}${otherDay} --reason REASON; if the train runs: railkv run resume ${flags}`,
+    },
+  ];
+}
