@@ -1,15 +1,14 @@
 /**
- * Replays a seeded log up to every placement format, and compares a hash of its entries, responses and rows with the recorded one.
+ * Replays a stored log up to every placement format, and compares a hash of its entries, responses and rows with the recorded one.
  * Replicas of different versions compare digests, so the effect of a released format must never change. A new format adds one hash.
  */
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { recordedValues } from '../env/testing/recorded-values.js';
 import type { pb } from '../proto/index.js';
 import { lineKey } from '../proto/keys.js';
 import { entryFormat, levelToWire, PLACEMENT_FORMAT } from '../proto/versions.js';
 import type { PlacementMachine } from './placement-machine.js';
-import { anyCommand } from './testing/commands.js';
 import { applyBytes, BOOTSTRAP, ENVELOPE, line, MemoryBucket, machineOn, NODES } from './testing/machine.js';
 import { firstLevelOf, releasedEntry } from './testing/released-entries.js';
 
@@ -35,7 +34,10 @@ const RECORDED = [
   'ca3e7681f9a12575', // 18
 ];
 
-const RANDOM = fc.sample(anyCommand, { seed: 1, numRuns: 80, unbiased: true });
+/** 80 samples of `anyCommand`, as it was when they were recorded. */
+const RANDOM = recordedValues<pb.PlacementCommand.$Properties>(
+  new URL('testing/recorded-commands.json.br', import.meta.url),
+);
 const STATION_FIELDS: pb.Station.$Properties[] = [
   {},
   { also: ['Koeln'] },

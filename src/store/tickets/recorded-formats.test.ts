@@ -1,10 +1,10 @@
 /**
- * Replays seeded logs in every entry format, and compares a hash of their entries, responses and rows with the recorded one. Replicas
+ * Replays stored logs in every entry format, and compares a hash of their entries, responses and rows with the recorded one. Replicas
  * of different versions compare digests, so the effect of a released format must never change. A new format adds one hash.
  */
 import { createHash, type Hash } from 'node:crypto';
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { recordedValues } from '../../env/testing/recorded-values.js';
 import { pb } from '../../proto/index.js';
 import { plainKey, runKey } from '../../proto/keys.js';
 import { ENTRY_FORMAT_MAX } from '../../proto/versions.js';
@@ -25,7 +25,7 @@ import {
 import { cut } from './testing/cut.js';
 import { put } from './testing/key-group.js';
 import { DEPARTURE_MS, hold, pay, wait } from './testing/linked-orders.js';
-import { journeysOfARun, livesOfAnOrder, livesOfARun, randomEntries } from './testing/random-entries.js';
+import type { RandomEntry } from './testing/random-entries.js';
 import { oldWriter } from './testing/released-entry.js';
 import { encodeEntry, Replica, type Sent, WHOLE_RANGE } from './testing/replica.js';
 
@@ -58,9 +58,8 @@ const RECORDED = [
   '7827f455b7ce5085', // 24
 ];
 
-const LIVES = [randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun].flatMap((lives) =>
-  fc.sample(lives, { seed: 1, numRuns: 4, unbiased: true }),
-);
+/** Four samples each of `randomEntries`, `livesOfAnOrder`, `livesOfARun` and `journeysOfARun`, as they were when first recorded. */
+const LIVES = recordedValues<RandomEntry[]>(new URL('testing/recorded-lives.json.br', import.meta.url));
 
 /** A replica that hashes everything that it reads and writes. */
 class HashedLog {
@@ -99,7 +98,7 @@ class HashedLog {
   }
 }
 
-function playLife(log: HashedLog, entries: (typeof LIVES)[number]): void {
+function playLife(log: HashedLog, entries: readonly RandomEntry[]): void {
   for (const { timeMs, sent, notes, afterwards } of entries) {
     log.send(timeMs, sent, { notes });
     if (afterwards === 'restart' || afterwards === 'snapshot') log.restart();
