@@ -3,7 +3,7 @@ import { shellWord } from '../../src/text/shell-word.js';
 import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js';
 import { missingForGoAndJava } from '../history/go-java-requirements.js';
 import { PARTS as KUBERNETES_PARTS } from '../kubernetes/parts.js';
-import { OPERATIONS } from '../rig/scenes/all.js';
+import { CHAINED_OPERATIONS } from '../rig/scenes/all.js';
 import { isDocument } from './documents.js';
 
 export interface Job {
@@ -103,7 +103,7 @@ const SIMULATIONS: readonly (readonly [
 const OPERATIONS_OF_CI = ['dead-node', 'hot-changes'];
 
 /** These operations sell so many lines that they share groups. The others have a group for each line. */
-const OPERATIONS_ON_SHARED_GROUPS = ['join', 'decommission', 'zones', 'snapshot'];
+const OPERATIONS_ON_SHARED_GROUPS = ['nodes', 'zones'];
 
 /** An operation sells for 3 s before and after its steps, except for the one that judges the share of successes in those phases. */
 const operationArgs = (name: string): string =>
@@ -125,6 +125,7 @@ const DEMOS: readonly (readonly [name: string, args: string, paths: readonly str
   ['own-payments', 'own-payments', [...src('client/', 'store/tickets/'), 'examples/own-payments/']],
   ['disaster', 'disaster', RECOVERY],
   ['images', 'images', RECOVERY],
+  ['recovery', 'recovery', RECOVERY],
   ['storm', 'storm', src('store/tickets/', 'railway/timetable/')],
   ['rush', 'rush', [...WEB, ...src('railway/services/')]],
 ];
@@ -202,8 +203,12 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
       ...MONEY,
       'src/ops/backup/',
     ]),
-    ...OPERATIONS.filter(({ name }) => !OPERATIONS_OF_CI.includes(name)).map(({ name }) =>
-      scene(`operations/${name}`, operationArgs(name), /recover|snapshot/.test(name) ? RECOVERY : PLACEMENT),
+    ...CHAINED_OPERATIONS.filter(({ name }) => !OPERATIONS_OF_CI.includes(name)).map(({ name }) =>
+      scene(
+        `operations/${name}`,
+        operationArgs(name),
+        name === 'nodes' ? [...PLACEMENT, ...RECOVERY] : PLACEMENT,
+      ),
     ),
     ...DEMOS.map(([name, args, paths]) => scene(`demo/${name}`, args, paths)),
     scene('upgrade', `upgrade --from ${olderPath} ${FILLED}`, FORMATS, needsOlder),

@@ -80,15 +80,12 @@ async function sale(space: Namespace, step: Step): Promise<void> {
   };
   await selling('a kill', kill, false);
   await audit();
+  await grow(space, step, { selling, audit });
 }
 
-async function growth(space: Namespace, step: Step): Promise<void> {
-  await step('the sample railway', async () => {
-    await space.install(`${SAMPLE} --wait`);
-    await space.run('railkv kv put greeting hello');
-    await space.waitFor('a ticket', () => space.run(`${BUY} P1`));
-  });
-  const { selling, audit } = await startBuying(space, step);
+/** Continues on the installation of `sale`, whose steps have destroyed nothing. */
+async function grow(space: Namespace, step: Step, { selling, audit }: Buying): Promise<void> {
+  await space.waitFor('a status without problems', () => space.run('railkv status'));
   await selling('the loss of a volume, during which an upgrade is refused', async () => {
     await loseVolumes(space, [0]);
     await expectRefusal(space, [0]);
@@ -172,7 +169,6 @@ async function recovery(space: Namespace, step: Step): Promise<void> {
 
 export const PARTS = {
   sale,
-  growth,
   volumes,
   recovery,
   rollback,

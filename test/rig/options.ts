@@ -52,7 +52,7 @@ export const withOptions = (command: Command): Command =>
     .addOption(cacheOption())
     .option('--unsynced', 'a control: the nodes sync no write, so a power cut must fail the scene')
     .option('--rate <n>', 'buyers per second; in the rush, the most that the room admits', positive)
-    .option('--short', 'a smaller form of paid-sale, bookings, storm and rush')
+    .option('--short', 'a smaller form of paid-sale, bookings, recovery, storm and rush')
     .option('--keep', 'keep the data, the logs and the history also if the scene passes')
     .optionsGroup('The sale of a hot train:')
     .option('--seats <n>', 'the seats of the hot train (default: 60)', count)

@@ -54,7 +54,7 @@ it.each(['dead-node', 'hot-changes'])('fails no check in the scene %s', async (s
 });
 
 it('refunds the sales that a recovery loses, and sells again', async () => {
-  expect(await play('recovery')).toMatch(/the bank keeps \d+ and has refunded [1-9]/);
+  expect(await play('recovery --short')).toMatch(/the bank keeps \d+ and has refunded [1-9]/);
 });
 
 // Only outcomes are judged, because other tests share the machine.

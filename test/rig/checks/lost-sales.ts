@@ -12,6 +12,8 @@ interface LossLimit {
   readonly event: string;
   readonly atMs: number;
   readonly lossSeconds: number;
+  /** No sale may be missing that has begun after this time. */
+  readonly untilMs?: number;
   /** An inexact restore may lose one leg of an itinerary, which then counts as a lost sale. */
   readonly isExact: boolean;
 }
@@ -30,13 +32,14 @@ export async function auditLostSales(stage: Stage, limit: LossLimit): Promise<vo
 async function audit(
   stage: Stage,
   client: RailkvClient,
-  { atMs, event, lossSeconds, isExact }: LossLimit,
+  { atMs, event, lossSeconds, untilMs = Infinity, isExact }: LossLimit,
 ): Promise<void> {
   for (const endMs = Date.now() + SETTLED_MS_MAX; ; await sleep(1_000)) {
     const { tickets, kept, refunded, lost, wrong } = await compare(stage, client, isExact);
     if (wrong.length > 0 && Date.now() < endMs) continue;
     const oldestS = Math.max(0, ...lost.map(({ endMs }) => atMs - endMs)) / 1_000;
     if (oldestS > lossSeconds) wrong.push(`a lost sale is older than ${lossSeconds} s`);
+    for (const { id, startMs } of lost) if (startMs > untilMs) wrong.push(`the later sale of ${id} is lost`);
     if (refunded === 0) wrong.push('nothing was refunded, so the scene has lost no sale and proves nothing');
     stage.say(
       `audit: ${lost.length} acknowledged sales are missing, the oldest from ${oldestS.toFixed(1)} s before ${event}`,

@@ -85,7 +85,7 @@ export const GROUP_CHANGES: readonly Scene[] = [
     summary: 'each replica of one line leads in turn, and then moves to another node',
     cluster: { nodes: 5, zones: 5 },
     load: steadySale(),
-    steps: [quiet('before'), leadInTurn, moveEveryReplica, quiet('after')],
+    steps: [quiet('before'), leadInTurn, moveEveryReplica, railkv('maintenance off'), quiet('after')],
     checks: UNNOTICED,
   },
   {

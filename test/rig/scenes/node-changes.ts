@@ -74,7 +74,9 @@ export const NODE_CHANGES: readonly Scene[] = [
     load: steadySale(),
     steps: [
       quiet('before'),
-      phase('compact', ...['n1', 'n2', 'n3'].map((node) => railkv(`node compact ${node}`))),
+      phase('compact', async (stage) => {
+        for (const node of stage.cluster.nodeIds) await stage.done('node', 'compact', node);
+      }),
       quiet('after'),
     ],
     checks: UNNOTICED,
