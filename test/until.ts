@@ -2,8 +2,9 @@
  * Polls a condition in a test. It gives up shortly before the test's own timeout, so that the failure names the condition and no
  * polling loop keeps running during later tests. It uses real time, so simulations need their own helper.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { TestRunner } from 'vitest';
+import { poll } from './eventually.js';
 
 /** The fraction of a test's timeout after which polling stops, so that it has ended before the hooks and the next test run. */
 const SHARE = 0.9;
@@ -25,11 +26,8 @@ export async function until(
   const test = TestRunner.getCurrentTest();
   const begunMs = test?.result?.startTime ?? startMs;
   const limitMs = begunMs + SHARE * (test?.timeout ?? ELSEWHERE_MS / SHARE);
-  for (let pauseMs = 2; !(await condition()); pauseMs = Math.min(pauseMs * 1.5, PAUSE_MS_MAX)) {
-    if (Date.now() >= limitMs)
-      throw new Error(
-        `timed out after ${Date.now() - startMs} ms waiting for ${condition.toString()}; last seen: ${JSON.stringify(seen())}`,
-      );
-    await sleep(pauseMs);
-  }
+  const failure = (): string =>
+    `timed out after ${Date.now() - startMs} ms waiting for ${condition.toString()}; last seen: ${JSON.stringify(seen())}`;
+  let polls = 0;
+  await poll(condition, failure, () => Math.min(2 * 1.5 ** polls++, PAUSE_MS_MAX), limitMs - startMs);
 }

@@ -2,22 +2,13 @@
  * A real cluster for a benchmark. It starts node processes on free ports, publishes large trains, runs load from separate
  * processes, and measures the resources used.
  */
-import {
-  connect,
-  type RailkvClient,
-  type Route,
-  type RunKey,
-  type TlsOptions,
-} from '../../src/client/index.js';
+import type { RailkvClient, Route, RunKey } from '../../src/client/index.js';
 import { type ClusterOptions, NodeProcesses } from '../../test/cluster/node-processes.js';
-import { certificatesFor } from '../../test/rig/cluster/certificates.js';
 import { type Driven, dismissLoadOf, drive, type Loop } from '../load/drive.js';
 import { memoryMbOf } from '../load/process-usage.js';
 import { type SdkOptions, sdkOf, sdkRequests } from '../load/sdk-requests.js';
 import { profileFlags, type Setup } from './builds.js';
 import { leaderOf, publishTrain, registerLines } from './trains.js';
-
-const NODES = 3;
 
 /** For cluster.yaml: lifts the query rate limit of a caller, which benchmarks would otherwise measure. More limits may be appended. */
 export const UNLIMITED_QUERIES = 'limits:\n  queriesPerSecond: 1000000\n  queriesBurst: 1000000\n';
@@ -40,7 +31,6 @@ export class BenchCluster {
   private constructor(
     readonly processes: NodeProcesses,
     private readonly dist: string,
-    private readonly tls: TlsOptions | undefined,
     readonly runs: readonly RunKey[],
   ) {}
 
@@ -48,41 +38,31 @@ export class BenchCluster {
    * Starts the cluster as a user does, so `railkv serve` chooses the thread pool and the flags of V8.
    * @param dist The dist/ directory of the build under test.
    * @param lines The number of railway lines, each with one train.
-   * @param secure Whether to use TLS between nodes and for clients.
    */
   static async start(
     directory: string,
     dist: string,
     lines: number,
     ackQuorum: number,
-    {
-      secure = false,
-      linesPerGroup,
-      ...options
-    }: Pick<ClusterOptions, 'yaml' | 'environment'> & Setup & { readonly secure?: boolean } = {},
+    { linesPerGroup, ...options }: Pick<ClusterOptions, 'yaml' | 'environment' | 'secure'> & Setup = {},
   ): Promise<BenchCluster> {
-    const certificates = secure ? certificatesFor(directory, NODES, () => '127.0.0.1') : undefined;
-    const tls = certificates?.client.tls;
-    const processes = await NodeProcesses.create({
+    const environment = { UV_THREADPOOL_SIZE: process.env['UV_THREADPOOL_SIZE'], ...options.environment };
+    const processes = await NodeProcesses.start({
       directory,
       dist,
-      nodes: NODES,
-      replicas: 3,
       ackQuorum,
       ...options,
-      environment: { UV_THREADPOOL_SIZE: process.env['UV_THREADPOOL_SIZE'], ...options.environment },
+      environment,
       flags: profileFlags(),
-      ...(certificates && { security: certificates.section }),
     });
-    processes.startAll();
-    await processes.ready();
+    const { tls } = processes;
     // The build's own SDK registers the lines, because it decides how many share a group.
     const sdk = await sdkOf(dist);
     const client = await sdk.connect({ seeds: processes.seeds, caller: 'bench', ...(tls && { tls }) });
     const runs =
       lines === 0 ? [] : await publishTrain(client, await registerLines(client, lines, linesPerGroup), 'G1');
     await client.close();
-    return new BenchCluster(processes, dist, tls, runs);
+    return new BenchCluster(processes, dist, runs);
   }
 
   /**
@@ -96,8 +76,8 @@ export class BenchCluster {
   ): Promise<Measured> {
     const runs = this.runs.slice(0, lines);
     const before = await this.counters(runs);
-    const { dist, tls } = this;
-    const options: SdkOptions = { dist, seeds: this.processes.seeds, tls, work, read, runs };
+    const { seeds, tls } = this.processes;
+    const options: SdkOptions = { dist: this.dist, seeds, tls, work, read, runs };
     const driven = await drive({ ...loop, module: sdkRequests, options }, processes, this.pids);
     const after = await this.counters(runs);
     const entries = after.entries - before.entries;
@@ -114,8 +94,7 @@ export class BenchCluster {
   }
 
   connect(): Promise<RailkvClient> {
-    const { tls } = this;
-    return connect({ seeds: this.processes.seeds, caller: 'bench', ...(tls && { tls }) });
+    return this.processes.connect('bench');
   }
 
   /** Returns the address of the line's leader, and the group id and epoch that a caller without the SDK must send to it. */

@@ -1,10 +1,12 @@
 /** Three nodes, the services, the sandbox bank and one gateway, with a national timetable on sale at trial fares. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import type { RailkvClient } from '../../src/client/index.js';
 import type { NodeProcesses } from '../../test/cluster/node-processes.js';
 import type { ServerProcess } from '../../test/cluster/server-process.js';
+import { startAll } from '../../test/cluster/server-process.js';
 import { BenchCluster } from '../cluster/bench-cluster.js';
 import type { Setup } from '../cluster/builds.js';
 import { startGateway, startServices } from '../cluster/paid-cluster.js';
@@ -76,8 +78,7 @@ export async function startDayCluster(
     // A server that runs as the child of its command would stop gracefully if only that command were killed.
     killDescendants(chosen.map(({ pid }) => pid));
     await Promise.all(chosen.map((each) => each.end('SIGKILL')));
-    for (const each of chosen) each.start();
-    for (const each of chosen) await each.untilReady();
+    await startAll(chosen);
   };
   const stop = async (): Promise<void> => {
     dismissLoadOf(pids());

@@ -1,7 +1,8 @@
 /** railkv with its order, payment and notification services. It has a cluster of its own, because a cluster that sells for money
  *  refuses unpaid purchases. */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import { eventually } from '../../test/eventually.js';
 import type { Build } from '../cluster/builds.js';
 import { type PaidCluster, startPaidCluster } from '../cluster/paid-cluster.js';
 import { LEGS, publishTrain, purchase, soldOn } from '../cluster/trains.js';
@@ -23,17 +24,14 @@ export const railkvWithServices = (name: string, { dist, ...setup }: Build, line
 });
 
 /** @returns Whether the condition came to hold in time. */
-async function eventually(holds: () => Promise<boolean>): Promise<boolean> {
-  for (const endMs = Date.now() + SETTLE_MS_MAX; Date.now() < endMs; await sleep(POLL_MS))
-    if (await holds().catch(() => false)) return true;
-  return false;
-}
+const holdsInTime = (holds: () => Promise<boolean>): Promise<boolean> =>
+  eventually('the services', holds, POLL_MS, SETTLE_MS_MAX).catch(() => false);
 
 /** Counts the orders on these trains that are sold and whose notification is recorded. */
 export async function soldAndNotified(client: RailkvClient, runs: readonly RunKey[]): Promise<number> {
   const pending = async (): Promise<number> =>
     (await client.ledger.listOutbox({ kinds: ['messages'], limit: 1 })).waiting;
-  await eventually(async () => (await pending()) === 0);
+  await holdsInTime(async () => (await pending()) === 0);
   return (await soldOn(client, runs)) - (await pending());
 }
 
@@ -94,7 +92,7 @@ class RunningServices implements RunningSystem {
     const trips = runs.map((run) => purchase([run], 0, '').offer);
     const arePriced = async (): Promise<boolean> =>
       (await client.orders.fares(trips)).every(({ classes }) => classes.length > 0);
-    if (!(await eventually(arePriced))) throw new Error('the order service has no price for the new trains');
+    if (!(await holdsInTime(arePriced))) throw new Error('the order service has no price for the new trains');
     return runs;
   }
 

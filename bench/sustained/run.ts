@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type RailkvClient } from '../../src/client/index.js';
+import type { RailkvClient } from '../../src/client/index.js';
 import { describe } from '../../src/env/describe.js';
 import { type BackupProcess, startBackup } from '../../test/cluster/backup-process.js';
 import { NodeProcesses } from '../../test/cluster/node-processes.js';
@@ -49,14 +49,11 @@ export async function runWorkload(workload: Workload, options: RunOptions): Prom
   say(`${title}: setting up`);
   const directory = scratchDirectory();
   const yaml = `${UNLIMITED_QUERIES}  cache: ${cache}\n`;
-  const shape = { nodes: 3, replicas: 3, ackQuorum: 2 };
-  const cluster = await NodeProcesses.create({ directory, dist, ...shape, yaml, flags: profileFlags() });
+  const cluster = await NodeProcesses.start({ directory, dist, yaml, flags: profileFlags() });
   let client: RailkvClient | undefined;
   let backup: BackupProcess | undefined;
   try {
-    cluster.startAll();
-    await cluster.ready();
-    client = await connect({ seeds: cluster.seeds, caller: 'bench' });
+    client = await cluster.connect('bench');
     if (options.backup) backup = await startBackup(cluster, { to: 'backup' });
     const figures = await measure(workload, cluster, client, options);
     if (backup === undefined) return figures;

@@ -12,7 +12,7 @@ let cluster: NodeProcesses;
 
 beforeAll(async () => {
   const yaml = 'limits: { cache: 1GiB }';
-  cluster = await NodeProcesses.create({ directory, nodes: 1, replicas: 1, ackQuorum: 1, yaml, environment });
+  cluster = await NodeProcesses.create({ directory, nodes: 1, yaml, environment });
 });
 afterAll(async () => {
   await cluster.endAll('SIGKILL');

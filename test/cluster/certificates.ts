@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TlsOptions } from '../../../src/client/index.js';
-import { RAILKV } from '../../cluster/faults/command-line.js';
+import type { TlsOptions } from '../../src/client/index.js';
+import { RAILKV } from './faults/command-line.js';
 
 export interface Certificates {
   /** The security section for the cluster file. */

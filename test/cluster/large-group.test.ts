@@ -9,13 +9,7 @@ import { NodeProcesses } from './node-processes.js';
 
 it('a shared group that has grown too large splits between its lines, and keeps every sale', async () => {
   const yaml = 'limits:\n  groupSize: 128KiB\n  checkpointAge: 100ms\n';
-  const nodes = await NodeProcesses.create({
-    directory: temporaryFolder(),
-    nodes: 1,
-    replicas: 1,
-    ackQuorum: 1,
-    yaml,
-  });
+  const nodes = await NodeProcesses.create({ directory: temporaryFolder(), nodes: 1, yaml });
   onTestFinished(() => nodes.endAll('SIGKILL'));
   nodes.startAll();
   await nodes.ready();

@@ -15,15 +15,7 @@ let client: RailkvClient | undefined;
 
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'railkv-moved-'));
-  cluster = await NodeProcesses.create({
-    directory,
-    nodes: 3,
-    replicas: 3,
-    ackQuorum: 2,
-    made: initInProcess,
-  });
-  cluster.startAll();
-  await cluster.ready();
+  cluster = await NodeProcesses.start({ directory, made: initInProcess });
 });
 afterEach(async () => {
   await client?.close();

@@ -1,17 +1,25 @@
 /** A cluster of real node processes, with its own directory and reserved ports. */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type ConnectOptions, connect, type RailkvClient, type TlsOptions } from '../../src/client/index.js';
 import { fail } from '../../src/env/invariant.js';
 import { freePort } from '../../src/ops/local-cluster/ports.js';
+import { certificatesFor, operatorTls } from './certificates.js';
 import { projectRoot } from './project-root.js';
 import { ServerProcess, START_MS_MAX, tailOf } from './server-process.js';
 
 export interface ClusterOptions {
   readonly directory: string;
-  readonly nodes: number;
-  readonly replicas: number;
-  readonly ackQuorum: number;
+  /** By default 3. */
+  readonly nodes?: number;
+  /** By default 3, or fewer if there are fewer nodes. */
+  readonly replicas?: number;
+  /** By default 2, or 1 on a single node. */
+  readonly ackQuorum?: number;
+  /** The cluster uses TLS, with the certificates and the token key in the folder `certs`. */
+  readonly secure?: boolean;
   /** More lines of cluster.yaml. */
   readonly yaml?: string;
   /** `limits.cache`, as in cluster.yaml. It must not be combined with a `limits` section in `yaml`. */
@@ -74,10 +82,21 @@ export class NodeProcesses {
   }
 
   /** Writes cluster.yaml and makes the nodes' directories; starts nothing. */
-  static async create(options: ClusterOptions): Promise<NodeProcesses> {
-    const ports = await freePorts(options.nodes * 3);
+  static async create(given: ClusterOptions): Promise<NodeProcesses> {
+    const { nodes: count = 3, replicas = Math.min(count, 3), ackQuorum = Math.min(count, 2) } = given;
+    const certificates = given.secure
+      ? certificatesFor(given.directory, count, () => '127.0.0.1')
+      : undefined;
+    const options = certificates
+      ? {
+          ...given,
+          security: certificates.section,
+          environment: { ...certificates.environment, ...given.environment },
+        }
+      : given;
+    const ports = await freePorts(count * 3);
     const labels = options.labels ?? ((at) => ({ zone: 'abcdefg'[at % 7]! }));
-    const nodes = Array.from({ length: options.nodes }, (_, i) => ({
+    const nodes = Array.from({ length: count }, (_, i) => ({
       id: `n${i + 1}`,
       peer: `127.0.0.1:${ports[i * 3]}`,
       client: `${options.clientHost?.(i) ?? '127.0.0.1'}:${ports[i * 3 + 1]}`,
@@ -86,8 +105,8 @@ export class NodeProcesses {
     const lines = [
       'cluster:',
       '  name: test',
-      `  replicas: ${options.replicas}`,
-      `  ackQuorum: ${options.ackQuorum}`,
+      `  replicas: ${replicas}`,
+      `  ackQuorum: ${ackQuorum}`,
       options.security ?? 'insecure: true',
       `dataDirectory: ${join(options.directory, 'data')}`,
       'nodes:',
@@ -105,6 +124,27 @@ export class NodeProcesses {
     if (options.made === undefined) cluster.railkv('init');
     else await options.made(cluster.configPath);
     return cluster;
+  }
+
+  /** Creates the cluster, starts its nodes, and waits until they are ready. */
+  static async start(options: ClusterOptions): Promise<NodeProcesses> {
+    const cluster = await NodeProcesses.create(options);
+    cluster.startAll();
+    await cluster.ready().catch(async (error: unknown) => {
+      await cluster.endAll('SIGKILL');
+      throw error;
+    });
+    return cluster;
+  }
+
+  /** The operator's certificate, if the cluster is secure. */
+  get tls(): TlsOptions | undefined {
+    return this.options.secure ? operatorTls(this.options.directory) : undefined;
+  }
+
+  connect(caller: string, more: Partial<ConnectOptions> = {}): Promise<RailkvClient> {
+    const { seeds, tls } = this;
+    return connect({ seeds, caller, ...(tls && { tls }), ...more });
   }
 
   /** Runs the command line tool to its end. @throws when it exits non-zero. */

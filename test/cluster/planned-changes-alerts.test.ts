@@ -7,8 +7,8 @@ import { eventually } from '../eventually.js';
 import { lacksProgram } from '../prerequisites.js';
 import { ALL_SERVICES, Cluster } from '../rig/cluster/cluster.js';
 import { readDeployed } from '../web/prometheus.js';
-import { freePorts, mainOf } from './node-processes.js';
-import { RailwayProcesses, responds } from './railway-processes.js';
+import { freePorts } from './node-processes.js';
+import { responds } from './railway-processes.js';
 import { ServerProcess } from './server-process.js';
 
 /** The rules wait only a third of their time, which shortens the test and makes it stricter. */
@@ -64,9 +64,8 @@ describe.skipIf(lacksProgram('prometheus --version'))('a real Prometheus', () =>
     const directory = mkdtempSync(join(tmpdir(), 'railkv-alerts-'));
     const cluster = await Cluster.start({ directory, days: 2, services: [ALL_SERVICES] });
     onTestFinished(() => cluster.end());
-    const { nodes, services } = cluster;
+    const { nodes, services, processes: railway } = cluster;
     const consoleAt = `127.0.0.1:${(await freePorts(1))[0]}`;
-    const railway = new RailwayProcesses(directory, nodes, [mainOf()]);
     const gateway = await railway.gateway('gateway', ['--config', nodes.configPath, '--console', consoleAt]);
     gateway.server.start();
     onTestFinished(() => gateway.server.end());

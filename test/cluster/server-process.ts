@@ -1,8 +1,9 @@
 /** A server that a test or benchmark runs as a child process, such as a node, the bank or a database. It can be killed and restarted. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { PARENT_PIPE_ENV } from '../../src/ops/local-cluster/parent-pipe.js';
+import { poll } from '../eventually.js';
 
 /** How long a process may take to be ready. On a busy machine, a start takes minutes. */
 export const START_MS_MAX = 300_000;
@@ -17,6 +18,12 @@ export interface SpawnOptions {
 
 export const tailOf = (log: string, lines = 12): string =>
   readFileSync(log, 'utf8').trimEnd().split('\n').slice(-lines).join('\n');
+
+/** Starts the processes together, and waits until all are ready. */
+export async function startAll(servers: readonly ServerProcess[]): Promise<void> {
+  for (const each of servers) each.start();
+  for (const each of servers) await each.untilReady();
+}
 
 export class ServerProcess {
   #child: ChildProcess | undefined;
@@ -63,12 +70,12 @@ export class ServerProcess {
    * @throws If the process exits first, or after `withinMs`.
    */
   async until(holds: () => Promise<boolean>, withinMs = START_MS_MAX): Promise<void> {
-    const deadline = Date.now() + withinMs;
-    while (!(await holds().catch(() => false))) {
+    const isSo = async (): Promise<boolean> => {
+      if (await holds().catch(() => false)) return true;
       if (!this.isRunning) throw new Error(`${this.name} has ended:\n${this.logTail()}`);
-      if (Date.now() > deadline) throw new Error(`${this.name} is not ready in time:\n${this.logTail()}`);
-      await sleep(50);
-    }
+      return false;
+    };
+    await poll(isSo, () => `${this.name} is not ready in time:\n${this.logTail()}`, 50, withinMs);
   }
 
   get pid(): number {

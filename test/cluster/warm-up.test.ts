@@ -11,7 +11,7 @@ import { START_MS_MAX } from './server-process.js';
 it('railkv serve loads only the schemas of railway/, even when it rehearses paid orders', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'railkv-warm-up-'));
   const environment: Record<string, string> = {};
-  const cluster = await NodeProcesses.create({ directory, nodes: 1, replicas: 1, ackQuorum: 1, environment });
+  const cluster = await NodeProcesses.create({ directory, nodes: 1, environment });
   onTestFinished(async () => {
     await cluster.endAll('SIGKILL');
   });

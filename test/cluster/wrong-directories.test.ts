@@ -15,13 +15,7 @@ import { NodeProcesses } from './node-processes.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'railkv-wrong-'));
 const make = (name: string): Promise<NodeProcesses> =>
-  NodeProcesses.create({
-    directory: join(parent, name),
-    nodes: 3,
-    replicas: 3,
-    ackQuorum: 2,
-    made: initInProcess,
-  });
+  NodeProcesses.create({ directory: join(parent, name), made: initInProcess });
 let cluster: NodeProcesses;
 let aside: string;
 

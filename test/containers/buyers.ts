@@ -1,4 +1,5 @@
 /** Buyers on the host, who reach the trial only through its published ports, and the audit of their orders. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { connect, type RailkvClient } from '../../src/client/index.js';
@@ -8,7 +9,7 @@ import { eventually } from '../eventually.js';
 import { booksOf } from '../hosts/books.js';
 import { faultsOf } from '../hosts/checker.js';
 import type { Entry } from '../rig/history.js';
-import { seenOf } from '../rig/load/buyer.js';
+import { buyTicket } from '../rig/load/passengers.js';
 import { launchBrowser } from '../web/browser.js';
 import type { Reader } from './reader.js';
 
@@ -43,10 +44,9 @@ export async function payInBrowser(links: string): Promise<void> {
   }
 }
 
-type Purchase = Pick<Entry, 'id' | 'outcome' | 'order'>;
-
 export class Buyers {
-  readonly #seen: Purchase[] = [];
+  readonly #seen: Entry[] = [];
+  #buyers = 0;
 
   constructor(private readonly reader: Reader) {}
 
@@ -54,19 +54,11 @@ export class Buyers {
   async buyDuring(work: () => Promise<unknown> = async () => {}): Promise<void> {
     await this.#connected(async (client) => {
       const { offers } = await client.tickets.search(JOURNEY);
+      const counter = { railkv: client, write: (entry: Entry) => this.#seen.push(entry) };
       let isWorking = true;
       const buying = async (): Promise<void> => {
-        do {
-          const entry: Purchase = { id: `buyer-${this.#seen.length}`, outcome: 'ok' };
-          const buyer = entry.id;
-          const offer = offers[this.#seen.push(entry) % offers.length]!;
-          const { order } = await client.orders.place({ offer, class: 'second', passengers: [buyer], buyer });
-          entry.order = seenOf(order);
-          const { url } = await client.orders.pay(order.reference, { buyer });
-          await (await fetch(url, { method: 'POST', body: new URLSearchParams({ card: 'good' }) })).text();
-          assert.equal((await client.orders.get(order.reference, { buyer })).order.state, 'sold', buyer);
-          entry.order = { ...entry.order, state: 'sold' };
-        } while (isWorking);
+        do await buyTicket(`buyer-${++this.#buyers}`, offers[this.#buyers % offers.length]!, counter);
+        while (isWorking);
       };
       const working = work().finally(() => (isWorking = false));
       await Promise.all([working, ...Array.from({ length: CONCURRENCY }, buying)]);

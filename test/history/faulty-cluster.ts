@@ -22,15 +22,7 @@ export class FaultyCluster {
     more: Partial<ClusterOptions> = {},
   ): Promise<FaultyCluster> {
     const flags = ['--import', new URL('redirect-peers.js', import.meta.url).href];
-    const nodes = await NodeProcesses.create({
-      directory,
-      nodes: 3,
-      replicas: 3,
-      ackQuorum: 2,
-      dist,
-      flags,
-      ...more,
-    });
+    const nodes = await NodeProcesses.create({ directory, dist, flags, ...more });
     const links = new PeerLinks();
     await links.listen(nodes.nodes, directory);
     // A frozen node cannot notice that its parent has exited.

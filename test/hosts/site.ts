@@ -1,9 +1,9 @@
 /** The deployment on the test hosts, as its operator sees it on `admin`: the manual's procedures, the railkv command and the SDK. */
+
 import { existsSync, readFileSync } from 'node:fs';
-import { runCli } from '../../src/cli/program.js';
-import { processTerminal } from '../../src/cli/terminal.js';
 import { connect, type RailkvClient } from '../../src/client/index.js';
-import { RAILKV, type Said } from '../cluster/faults/command-line.js';
+import type { Said } from '../cluster/faults/command-line.js';
+import { railkvInProcess } from '../cluster/faults/in-process.js';
 import { eventually } from '../eventually.js';
 import { codeBlocks, readPage } from '../markdown.js';
 import { HOSTS, type Host, hostAt, ipOf, pathOn, runOn } from './hosts.js';
@@ -57,25 +57,8 @@ function operatorEnv(): Record<string, string> {
 }
 
 /** Runs the railkv command as the operator, with new connections. It runs in this process, which saves the time of loading it. */
-export async function tryRailkv(line: string): Promise<Said> {
-  let [out, err] = ['', ''];
-  const terminal = {
-    ...processTerminal(),
-    out: (text: string | Uint8Array): void => {
-      out += Buffer.from(text).toString();
-    },
-    err: (text: string): void => {
-      err += text;
-    },
-    outIsTty: false,
-    errIsTty: false,
-    inIsTty: false,
-    env: operatorEnv(),
-  };
-  const host = { terminal, connect, defaultCaller: () => 'root', version: 'hosts', main: RAILKV };
-  const code = await runCli(line.split(' '), host);
-  return { code, out, err };
-}
+export const tryRailkv = (line: string): Promise<Said> =>
+  railkvInProcess(line.split(' '), { env: operatorEnv() });
 
 /** @throws Error unless the command exits with 0 */
 export async function railkv(line: string): Promise<string> {

@@ -2,6 +2,7 @@
  * The buyers, who run in a pod of their own and take one JSON command from each line of standard input. They repeat nothing beyond the
  * SDK's own retries, and keep their own record of what they bought.
  */
+
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,8 +11,9 @@ import { addDays } from '../../src/rules/dates.js';
 import { eventually } from '../eventually.js';
 import { booksOf } from '../hosts/books.js';
 import { type Books, faultsOf } from '../hosts/checker.js';
-import { seenOf } from '../rig/load/buyer.js';
+import type { Entry } from '../rig/history.js';
 import { askGateway } from '../rig/load/gateway.js';
+import { buyTicket } from '../rig/load/passengers.js';
 
 export type BuyersCommand =
   | { do: 'start'; token: string }
@@ -34,7 +36,7 @@ const JOURNEY = { from: 'VNP', to: 'AOH', date: addDays(new Date().toISOString()
 const files = { ca: 'certs/client-ca.crt', certificate: 'certs/operator.crt', key: 'certs/operator.key' };
 const seeds = [0, 1, 2].map((pod) => `${release}-${pod}.${release}.${domain}:7201`);
 const client = await connect({ seeds, caller: 'operator', files });
-const seen: { -readonly [Key in keyof Books['seen'][number]]: Books['seen'][number][Key] }[] = [];
+const seen: Books['seen'][number][] = [];
 
 async function start(token: string): Promise<() => Promise<Round>> {
   const offers = await eventually('offers', async () => {
@@ -43,17 +45,8 @@ async function start(token: string): Promise<() => Promise<Round>> {
   });
   const round: Round = { orders: 0, writes: 0, searches: 0, slowestWriteMs: 0, failures: [] };
   const order = async (): Promise<void> => {
-    const entry: (typeof seen)[number] = { id: `buyer-${seen.length}`, outcome: 'UNKNOWN' };
-    const buyer = entry.id;
-    const offer = offers[seen.push(entry) % offers.length]!;
-    const { order } = await client.orders.place({ offer, class: 'second', passengers: [buyer], buyer });
-    entry.order = seenOf(order);
-    const { url } = await client.orders.pay(order.reference, { buyer });
-    const card = { method: 'POST', body: new URLSearchParams({ card: 'good' }), redirect: 'manual' } as const;
-    await (await fetch(BANK + new URL(url).pathname, card)).text();
-    const { state } = (await client.orders.get(order.reference, { buyer })).order;
-    if (state !== 'sold') throw new Error(`the paid order of ${buyer} is ${state}`);
-    Object.assign(entry, { outcome: 'ok', order: { ...entry.order, state } });
+    const counter = { railkv: client, bank: BANK, write: (entry: Entry) => seen.push(entry) };
+    await buyTicket(`buyer-${seen.length}`, offers[seen.length % offers.length]!, counter);
     round.orders += 1;
   };
   const write = async (): Promise<void> => {

@@ -12,12 +12,12 @@ import { RAILKV, type RunOptions, type Said } from './command-line.js';
 export const LONG_TIMEOUTS = { readTimeoutMs: 60_000, commandTimeoutMs: 60_000 };
 
 /**
- * Calls must not overlap, because each changes the working directory. A command that serves, or that gets a signal, needs a
+ * Calls with `cwd` must not overlap, because each changes the working directory. A command that serves, or that gets a signal, needs a
  * process of its own.
  */
 export async function railkvInProcess(
   args: readonly string[],
-  { cwd, env = {} }: Omit<RunOptions, 'detached'>,
+  { cwd, env = {} }: Partial<Pick<RunOptions, 'cwd' | 'env'>>,
   defaults: Partial<typeof LONG_TIMEOUTS> = {},
 ): Promise<Said> {
   const out: Uint8Array[] = [];
@@ -39,12 +39,12 @@ export async function railkvInProcess(
     version: versionAt(RAILKV),
     main: RAILKV,
   };
-  process.chdir(cwd);
+  if (cwd !== undefined) process.chdir(cwd);
   try {
     const code = await runCli(args, host);
     return { code, out: Buffer.concat(out).toString(), err: err.join('') };
   } finally {
-    process.chdir(projectRoot);
+    if (cwd !== undefined) process.chdir(projectRoot);
   }
 }
 

@@ -1,15 +1,7 @@
 /** The fixture of most cluster tests: three nodes with a few trains on sale, in a temporary directory. */
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import {
-  type ConnectOptions,
-  connect,
-  type Order,
-  type RailkvClient,
-  type RunKey,
-  type RunPlan,
-} from '../../../src/client/index.js';
+
+import type { ConnectOptions, Order, RailkvClient, RunKey, RunPlan } from '../../../src/client/index.js';
+import { temporaryFolder } from '../../../src/env/testing/temporary-folder.js';
 import { type ClusterOptions, NodeProcesses } from '../node-processes.js';
 import { type RunOptions, railkv, type Said } from './command-line.js';
 import { initInProcess, railkvInProcess } from './in-process.js';
@@ -41,10 +33,8 @@ function planOf(run: RunKey): RunPlan {
   };
 }
 
-export interface TicketClusterOptions {
+export interface TicketClusterOptions extends Pick<ClusterOptions, 'yaml' | 'beforeInit'> {
   readonly lines?: number;
-  readonly yaml?: string;
-  readonly beforeInit?: ClusterOptions['beforeInit'];
 }
 
 export class TicketCluster {
@@ -62,20 +52,10 @@ export class TicketCluster {
     ).flat();
   }
 
-  static async start({ lines = 3, yaml, beforeInit }: TicketClusterOptions = {}): Promise<TicketCluster> {
-    const directory = mkdtempSync(join(tmpdir(), 'railkv-faults-'));
-    const nodes = await NodeProcesses.create({
-      directory,
-      nodes: 3,
-      replicas: 3,
-      ackQuorum: 2,
-      made: initInProcess,
-      ...(yaml === undefined ? {} : { yaml }),
-      ...(beforeInit === undefined ? {} : { beforeInit }),
-    });
-    nodes.startAll();
-    await nodes.ready();
-    const client = await connect({ seeds: nodes.seeds, caller: 'railway' });
+  static async start({ lines = 3, ...options }: TicketClusterOptions = {}): Promise<TicketCluster> {
+    const directory = temporaryFolder();
+    const nodes = await NodeProcesses.start({ directory, made: initInProcess, ...options });
+    const client = await nodes.connect('railway');
     const cluster = new TicketCluster(directory, nodes, client, lines);
     const stations = STATIONS.map((name, at) => ({ code: CODES[at]!, name }));
     await client.tickets.registerLines(
@@ -92,7 +72,7 @@ export class TicketCluster {
 
   /** Connects an additional client to the cluster. */
   connect(options: Partial<ConnectOptions> = {}): Promise<RailkvClient> {
-    return connect({ seeds: this.nodes.seeds, caller: 'railway', ...options });
+    return this.nodes.connect('railway', options);
   }
 
   /** Buys one second-class seat for a new passenger, from the first stop to the last. */

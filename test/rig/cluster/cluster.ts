@@ -1,22 +1,16 @@
 /** The fixture of the scenes: real nodes, and for paid orders also the services, the bank and the receivers of messages. */
+
 import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  connect,
-  type RailkvClient,
-  type Route,
-  type TlsOptions,
-  type Trip,
-} from '../../../src/client/index.js';
+import type { RailkvClient, Route, Trip } from '../../../src/client/index.js';
 import { pb } from '../../../src/proto/index.js';
 import { type ClusterOptions, freePorts, mainOf, NodeProcesses } from '../../cluster/node-processes.js';
 import { buildRecorder } from '../../cluster/power-cut/power-cut.js';
 import { projectRoot } from '../../cluster/project-root.js';
 import { freeListeners, RailwayProcesses, responds, setUpBank } from '../../cluster/railway-processes.js';
-import { ServerProcess } from '../../cluster/server-process.js';
+import { ServerProcess, startAll } from '../../cluster/server-process.js';
 import { eventually } from '../../eventually.js';
 import type { Journey } from '../load/plan.js';
-import { certificatesFor, operatorTls } from './certificates.js';
 import { type Layout, readLayout } from './layout.js';
 import { OperatorCli } from './operator-cli.js';
 import { type FakeSetup, preparePayments } from './provider-setup.js';
@@ -25,25 +19,16 @@ import type { ReceiverOrders } from './receivers.js';
 
 export const ALL_SERVICES = 'orders,payments,notifications';
 
-export interface ClusterPlan {
-  /** By default 3. */
-  readonly nodes?: number;
-  /** By default 3, or fewer if there are fewer nodes. */
-  readonly replicas?: number;
-  /** By default 2, or 1 on a single node. */
-  readonly ackQuorum?: number;
+/** The build `dist` also runs the services and the bank. */
+type NodeOption = 'nodes' | 'replicas' | 'ackQuorum' | 'cache' | 'secure' | 'dist' | 'beforeInit' | 'made';
+
+export interface ClusterPlan extends Pick<ClusterOptions, NodeOption> {
   /** The nodes are in the zones a, b and so on in turn, and each has a host label. Absent: each node has a zone of its own. */
   readonly zones?: number;
-  /** `limits.cache` of the nodes. */
-  readonly cache?: string | undefined;
-  /** The cluster uses TLS, with the certificates and the token key in the folder `certs`. */
-  readonly secure?: boolean;
   /** The nodes record their syncs in the file `synced`, so that a power cut can be simulated. It needs a C compiler. */
   readonly recordsSyncs?: boolean;
   /** The nodes run a copy of the build that syncs no write. */
   readonly unsynced?: boolean;
-  /** The build of the nodes, the services and the bank. Absent: the project's own. */
-  readonly dist?: string | undefined;
   /** The number of days from tomorrow on for which the sample's trains are on sale. Absent: the load publishes the trains. */
   readonly days?: number;
   /** One entry for each service process, which lists the services that it runs. Absent: the cluster takes no payments. */
@@ -57,8 +42,6 @@ export interface ClusterPlan {
   readonly provider?: 'sandbox' | FakeSetup['provider'];
   /** Messages go through a NATS server. */
   readonly queue?: boolean;
-  readonly beforeInit?: ClusterOptions['beforeInit'];
-  readonly made?: ClusterOptions['made'];
 }
 
 type Placed = ClusterPlan & { readonly directory: string };
@@ -84,25 +67,15 @@ function unsyncedBuild(directory: string): string {
   return join(root, 'dist');
 }
 
-function createNodes(plan: Placed): Promise<NodeProcesses> {
-  const { directory, cache, beforeInit, made, zones, nodes = 3 } = plan;
-  const certificates = plan.secure ? certificatesFor(directory, nodes, () => '127.0.0.1') : undefined;
-  const recording = plan.recordsSyncs && {
-    LD_PRELOAD: buildRecorder(directory),
-    SYNC_RECORD: join(directory, 'synced'),
-  };
-  return NodeProcesses.create({
-    directory,
-    nodes,
-    replicas: plan.replicas ?? Math.min(nodes, 3),
-    ackQuorum: plan.ackQuorum ?? Math.min(nodes, 2),
-    dist: plan.unsynced ? unsyncedBuild(directory) : plan.dist,
-    cache,
-    environment: { ...certificates?.environment, ...recording },
-    ...(certificates && { security: certificates.section }),
+function startNodes(plan: Placed): Promise<NodeProcesses> {
+  const { directory, zones } = plan;
+  return NodeProcesses.start({
+    ...plan,
+    ...(plan.unsynced && { dist: unsyncedBuild(directory) }),
+    ...(plan.recordsSyncs && {
+      environment: { LD_PRELOAD: buildRecorder(directory), SYNC_RECORD: join(directory, 'synced') },
+    }),
     ...(zones && { labels: (at: number) => ({ zone: 'abcdefg'[at % zones]!, host: `h${at + 1}` }) }),
-    ...(beforeInit && { beforeInit }),
-    ...(made && { made }),
   });
 }
 
@@ -113,6 +86,8 @@ export class Cluster {
   private constructor(
     readonly options: Placed,
     readonly nodes: NodeProcesses,
+    /** Prepares further processes, such as gateways. */
+    readonly processes: RailwayProcesses,
     readonly railkv: RailkvClient,
     readonly bank: ServerProcess,
     readonly bankAddress: string,
@@ -126,11 +101,9 @@ export class Cluster {
   }
 
   static async start(plan: Placed): Promise<Cluster> {
-    const nodes = await createNodes(plan);
-    nodes.startAll();
+    const nodes = await startNodes(plan);
     if (plan.secure)
       nodes.railkv('cert', 'client', 'service', '--role', 'service', '--host', '127.0.0.1', '--dir', 'certs');
-    await nodes.ready();
     const cluster = await Cluster.around(nodes, plan);
     if (plan.services) await cluster.railkv.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
     const tomorrow = new Date(Date.now() + 86_400_000 + 8 * 3_600_000).toISOString().slice(0, 10);
@@ -140,8 +113,7 @@ export class Cluster {
         ...['timetable', 'import', feed, '--from', tomorrow, '--days', String(plan.days)],
         ...['--cluster', nodes.seeds.join(',')],
       );
-    for (const each of cluster.#sidecars) each.start();
-    for (const each of cluster.#sidecars) await each.untilReady();
+    await startAll(cluster.#sidecars);
     return cluster;
   }
 
@@ -149,11 +121,7 @@ export class Cluster {
   static async around(nodes: NodeProcesses, options: Placed): Promise<Cluster> {
     const { directory, trouble = 0, provider = 'sandbox', services: only = [] } = options;
     const processes = new RailwayProcesses(directory, nodes, [mainOf(options.dist)]);
-    const railkv = await connect({
-      seeds: nodes.seeds,
-      caller: 'railway',
-      ...(options.secure && { tls: operatorTls(directory) }),
-    });
+    const railkv = await nodes.connect('railway');
     const file = (name: string, text: string | undefined): string | undefined => {
       if (text === undefined) return undefined;
       writeFileSync(join(directory, name), text);
@@ -220,17 +188,23 @@ export class Cluster {
         names,
       ]),
     );
-    return new Cluster(options, nodes, railkv, bank, bankAddress, receivers, receiving, queue, services);
+    return new Cluster(
+      options,
+      nodes,
+      processes,
+      railkv,
+      bank,
+      bankAddress,
+      receivers,
+      receiving,
+      queue,
+      services,
+    );
   }
 
   get #sidecars(): ServerProcess[] {
     if (this.options.services === undefined) return [];
     return [...this.services, this.bank, this.receivers, ...(this.queue === undefined ? [] : [this.queue])];
-  }
-
-  /** The operator's certificate, if the cluster is secure. */
-  get tls(): TlsOptions | undefined {
-    return this.options.secure ? operatorTls(this.directory) : undefined;
   }
 
   get nodeIds(): string[] {
@@ -243,10 +217,7 @@ export class Cluster {
     const sidecar = (each: ServerProcess): Target => ({
       name: each.name,
       kill: () => each.end(),
-      start: () => {
-        each.start();
-        return each.untilReady();
-      },
+      start: () => startAll([each]),
     });
     const node = (name: string): Target => ({
       name,

@@ -1,8 +1,9 @@
 /** Runs the `railkv` command of one build against a cluster, as its operator does. */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { type Said, watch } from '../../cluster/faults/command-line.js';
 import { mainOf, type NodeProcesses } from '../../cluster/node-processes.js';
 import { START_MS_MAX } from '../../cluster/server-process.js';
+import { poll } from '../../eventually.js';
 
 /** The fields that the scenes read from the output of `railkv status -o json`. */
 export interface Status {
@@ -59,11 +60,12 @@ export class OperatorCli {
   }
 
   async until(what: string, holds: (status: Status) => boolean | Promise<boolean>): Promise<void> {
-    const deadlineMs = Date.now() + START_MS_MAX;
-    for (let status = await this.status(); !(await holds(status)); status = await this.status()) {
-      if (Date.now() > deadlineMs)
-        throw new Error(`timed out waiting until ${what}: ${JSON.stringify(status)}`);
-      await sleep(250);
-    }
+    let status: Status | undefined;
+    const failure = (): string => `timed out waiting until ${what}: ${JSON.stringify(status)}`;
+    const isSo = async (): Promise<boolean> => {
+      status = await this.status();
+      return await holds(status);
+    };
+    await poll(isSo, failure, 250, START_MS_MAX);
   }
 }

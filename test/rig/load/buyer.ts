@@ -8,6 +8,8 @@ export interface Counter {
   readonly railkv: RailkvClient;
   readonly caller: string;
   readonly patienceMs: number;
+  /** The origin at which the buyers reach the bank, if that is not the one in a payment link. */
+  readonly bank?: string;
   /** The operations in progress. */
   readonly pending: Set<Entry>;
   write(entry: Entry): void;

@@ -1,10 +1,13 @@
 /** What a buyer does who orders through the SDK: it pays at the bank, waits for the tickets, and may change or refund them. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PlacedOrder, RailkvClient, TrainChoice } from '../../../src/client/index.js';
+import type { PlacedOrder, RailkvClient, TrainChoice, Trip } from '../../../src/client/index.js';
 import { httpSend } from '../../../src/railway/services/http/http-client.js';
 import type { Entry } from '../history.js';
-import { type Buyer, isRefusal, nowMs, refusal, seenOf } from './buyer.js';
+import { describeFailure, isSold } from '../history.js';
+import { Buyer, type Counter, isRefusal, nowMs, refusal, seenOf } from './buyer.js';
 import type { Journey, PaidOrder } from './plan.js';
+import { plainOrder } from './plan.js';
 
 const POLL_MS = 200;
 /** How long a passenger stays on the waitlist, or keeps the seats from it before returning them for the next waiter. */
@@ -20,6 +23,20 @@ export async function submitCard(url: string, card = 'good'): Promise<void> {
 
 export const order = (buyer: Buyer, wish: PaidOrder): Promise<Entry> =>
   buyer.record('order', wish.journey.trip.run.line, (entry) => new Passenger(buyer, wish, entry).travel());
+
+/**
+ * Buys one second-class seat in this process, and repeats nothing beyond the SDK's own retries.
+ * @throws Error unless the buyer has seen the ticket. The counter gets the entry in either case.
+ */
+export async function buyTicket(
+  id: string,
+  trip: Trip,
+  counter: Pick<Counter, 'railkv' | 'bank' | 'write'>,
+): Promise<void> {
+  const buyer = new Buyer(id, { caller: 'operator', patienceMs: 0, pending: new Set(), ...counter });
+  const entry = await order(buyer, plainOrder({ trip, class: 'second' }));
+  if (!isSold(entry)) throw new Error(`${describeFailure(entry)}; the order is ${entry.order?.state}`);
+}
 
 class Passenger {
   readonly #orders: RailkvClient['orders'];
@@ -70,7 +87,7 @@ class Passenger {
     const { url } = await buyer.call(() => this.#orders.pay(reference, this.#as));
     for (let tries = 0; ; tries += 1) {
       const card = wish.cards[Math.min(tries, wish.cards.length - 1)];
-      await submitCard(url, card);
+      await submitCard(buyer.counter.bank ? buyer.counter.bank + new URL(url).pathname : url, card);
       if (card === 'short' || card === 'foreign') return false;
       for (let polls = 1; polls <= 5; polls += 1) {
         const { state, money } = (await this.#see(() => this.#orders.get(reference, this.#as))).order;

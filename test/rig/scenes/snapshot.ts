@@ -41,20 +41,11 @@ async function expectSalesIn(stage: Stage, seeds: readonly string[]): Promise<vo
 }
 
 const restoreElsewhere: Step = async (stage) => {
-  const restored = await NodeProcesses.create({
+  const restored = await NodeProcesses.start({
     directory: join(stage.directory, 'elsewhere'),
-    nodes: 3,
-    replicas: 3,
-    ackQuorum: 2,
     made: (config) => stage.done('snapshot', 'restore', 'backup', '--config', config),
   });
-  try {
-    restored.startAll();
-    await restored.ready();
-    await expectSalesIn(stage, restored.seeds);
-  } finally {
-    await restored.endAll('SIGTERM');
-  }
+  await expectSalesIn(stage, restored.seeds).finally(() => restored.endAll('SIGTERM'));
 };
 
 export const SNAPSHOT: Scene = {

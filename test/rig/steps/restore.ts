@@ -1,6 +1,8 @@
 /** The steps that the scenes of a lost site share. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startAll } from '../../cluster/server-process.js';
 import { describeFailure, hasFailed, isSold } from '../history.js';
 import type { Load } from '../load/load.js';
 import type { Stage } from '../stage.js';
@@ -27,8 +29,7 @@ export async function startRestored(stage: Stage, from: string, clusterId: strin
   const config = join(cluster.directory, 'services.yaml');
   const ids = `clusterId: ${clusterId}\n  formerly: [${from}]`;
   writeFileSync(config, readFileSync(config, 'utf8').replace(`clusterId: ${from}`, ids));
-  for (const each of cluster.services) each.start();
-  for (const each of cluster.services) await each.untilReady();
+  await startAll(cluster.services);
   return stage.startLoad({ ...stage.load.plan, name: 'later', isOnDemand: true, buyersMin: 0 });
 }
 

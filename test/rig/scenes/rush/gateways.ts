@@ -2,9 +2,8 @@
 
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { mainOf } from '../../../cluster/node-processes.js';
-import { RailwayProcesses } from '../../../cluster/railway-processes.js';
 import type { ServerProcess } from '../../../cluster/server-process.js';
+import { startAll } from '../../../cluster/server-process.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { send } from './connections.js';
 import type { Buyer, Crowd } from './crowd.js';
@@ -42,8 +41,7 @@ export class Gateways {
   ) {}
 
   /** The gateways keep their default limits. Each buyer gets an address of its own through `X-Forwarded-For`. */
-  static async start({ nodes, options }: Cluster, crowd: Crowd): Promise<Gateways> {
-    const railway = new RailwayProcesses(options.directory, nodes, [mainOf()]);
+  static async start({ nodes, options, processes: railway }: Cluster, crowd: Crowd): Promise<Gateways> {
     const config = railway.configWith('web', { trustedProxies: ['127.0.0.1'] });
     const gateways = await Promise.all(
       ['gateway-1', 'gateway-2'].map((name) => {
@@ -56,8 +54,7 @@ export class Gateways {
       gateways.map(({ server }) => server),
       gateways.map(({ client }) => client),
     ];
-    for (const each of processes) each.start();
-    for (const each of processes) await each.untilReady();
+    await startAll(processes);
     return new Gateways(processes, addresses, crowd);
   }
 

@@ -44,18 +44,13 @@ export class Scripts {
     private readonly trip: Trip,
   ) {}
 
-  static async connect(
-    { nodes, tls }: Cluster,
-    crowd: Crowd,
-    gateways: Gateways,
-    trip: Trip,
-  ): Promise<Scripts> {
+  static async connect({ nodes }: Cluster, crowd: Crowd, gateways: Gateways, trip: Trip): Promise<Scripts> {
     const caller = new AsyncLocalStorage<Buyer>();
     const token = (): string => (caller.getStore() ?? crowd.buyers[0]!).token;
     const railkv = await connect({
       seeds: nodes.seeds,
       caller: 'script',
-      tls: { ca: tls?.ca ?? '' },
+      tls: { ca: nodes.tls?.ca ?? '' },
       token,
       readTimeoutMs: 30_000,
       commandTimeoutMs: 30_000,

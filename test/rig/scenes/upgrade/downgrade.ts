@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import type { RailkvClient } from '../../../../src/client/index.js';
 import { VERSIONS } from '../../../../src/proto/versions.js';
 import { freePorts, mainOf } from '../../../cluster/node-processes.js';
-import { RailwayProcesses } from '../../../cluster/railway-processes.js';
 import { ServerProcess } from '../../../cluster/server-process.js';
 import { auditBuyers } from '../../checks/buyer-lists.js';
 import { auditOrders } from '../../checks/orders.js';
@@ -32,8 +31,7 @@ interface Sidecars {
   readonly shop: string;
 }
 
-async function sidecarsOf({ nodes, options }: Cluster): Promise<Sidecars> {
-  const railway = new RailwayProcesses(options.directory, nodes, [mainOf(options.dist)]);
+async function sidecarsOf({ nodes, options, processes: railway }: Cluster): Promise<Sidecars> {
   const config = railway.configWith('backup', { to: 'backup', keyFrom: 'keys/backup.key' });
   nodes.railkv('cert', 'backup');
   const [consolePort] = await freePorts(1);

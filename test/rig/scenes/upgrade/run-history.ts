@@ -2,17 +2,18 @@
  * Gives the cluster of an older build amended, delayed and cancelled runs with paid orders, an archive and a waiting room. It then
  * checks that the upgrade changes none of them. All calls go through the older SDK.
  */
+
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { RailkvClient, RunDetail } from '../../../../src/client/index.js';
 import { findArchived } from '../../../../src/ops/backup/archive-files.js';
-import { httpSend } from '../../../../src/railway/services/http/http-client.js';
 import { balanceOf } from '../../../../src/railway/services/payments/sandbox/book.js';
 import { readLedgerFile } from '../../../../src/railway/services/payments/sandbox/main/ledger-file.js';
 import { addDays, DAY_MS } from '../../../../src/rules/dates.js';
 import { dayStartMs } from '../../../../src/rules/zone-offsets.js';
+import { poll } from '../../../eventually.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import { submitCard } from '../../load/passengers.js';
 import type { Journey } from '../../load/plan.js';
 
 const NOW = { read: 'linearizable', timeoutMs: 60_000 } as const;
@@ -32,10 +33,8 @@ interface Recorded {
 const shifted = ({ stops }: RunDetail, byS: number): RunDetail['stops'] =>
   stops.map((stop) => ({ ...stop, arrivalS: stop.arrivalS + byS, departureS: stop.departureS + byS }));
 
-async function until(holds: () => Promise<boolean>, what: string): Promise<void> {
-  for (const endMs = Date.now() + NOW.timeoutMs; !(await holds()); await sleep(100))
-    if (Date.now() > endMs) throw new Error(`timed out waiting until ${what}`);
-}
+const until = (holds: () => Promise<boolean>, what: string): Promise<boolean> =>
+  poll(holds, () => `timed out waiting until ${what}`, 100, NOW.timeoutMs);
 
 export class RunHistory {
   /** The reference of the archived order. */
@@ -183,8 +182,7 @@ export class RunHistory {
       await orders.place({ ...request, ...(pass === undefined ? { key: buyer } : { pass }) })
     ).order;
     const { url } = await orders.pay(reference, { buyer });
-    const headers = { accept: 'application/json', 'content-type': 'application/x-www-form-urlencoded' };
-    await httpSend({ method: 'POST', url, headers, body: 'card=good' });
+    await submitCard(url);
     const isSold = async () => (await orders.get(reference, { buyer })).order.state === 'sold';
     await until(isSold, `${reference} is sold`);
     return reference;
