@@ -1,4 +1,5 @@
 /** `npm run sim`: runs seeds, shows progress, and reports the results. Exits with 1 if a property is violated. */
+
 import { InvalidArgumentError } from 'commander';
 import { count, developmentCommand, positive, whole, wholes } from '../command-line.js';
 import { runSeeds } from './cli/pool.js';
@@ -12,40 +13,24 @@ import {
   printSceneFigures,
   type RunFlags,
 } from './cli/report.js';
+import { SCRIPTS, type ScriptName } from './cli/scripts.js';
 import { shrink } from './cli/shrink.js';
 import { work } from './cli/worker.js';
 import { printMenu } from './menu.js';
 import { FAULT_CLASSES, FAULT_KINDS, type FaultKind } from './plan.js';
 
-interface Flags {
+interface Flags extends Omit<RunFlags, 'kinds' | 'durationMs' | 'script'>, Partial<Record<ScriptName, true>> {
   readonly seeds: number;
   readonly first?: number;
   readonly seed?: number;
   readonly minutes?: number;
   readonly duration?: number;
   readonly faults?: readonly FaultKind[];
-  readonly keep?: readonly number[];
-  readonly services?: boolean;
-  readonly keys?: boolean;
-  readonly links?: boolean;
-  readonly typed?: boolean;
-  readonly shared?: boolean;
-  readonly backup?: boolean;
   readonly twice: number;
   readonly jobs: number;
   readonly shrink?: true;
   readonly keepGoing?: true;
   readonly menu?: true;
-  readonly core?: true;
-  readonly overload?: true;
-  readonly reverts?: true;
-  readonly lasting?: true;
-  readonly advice?: true;
-  readonly disasters?: true;
-  readonly repeats?: true;
-  readonly floor?: true;
-  readonly railway?: true;
-  readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
   readonly planted?: true | readonly string[];
   readonly since?: string;
@@ -107,16 +92,6 @@ const program = developmentCommand('sim')
     '--railway',
     'three weeks of a railway: changing feeds, late trains, refunds, archives and restores',
   )
-  .option('--overload', 'the admission control of one node, with more work than it has time for')
-  .option('--reverts', 'a node is reverted to an image of its running disk, while its peers stop and start')
-  .option('--lasting', 'one fault or two last, and the status is compared with attempts to buy')
-  .option('--advice', 'faults stop the sales, and an operator who sees only the status follows its steps')
-  .option('--disasters', 'disks are lost at the worst moment, and an operator follows the manual')
-  .option('--repeats', 'callers repeat their request ids hours later, across splits, moves and restarts')
-  .option(
-    '--floor',
-    'the disks of older releases are opened, and reach the lowest supported level under faults',
-  )
   .option('--diary', 'with --railway, print every event')
   .option('--menu', 'print every kind of fault and how often it is drawn, as test/sim/FAULTS.md has it')
   .option(
@@ -127,6 +102,8 @@ const program = developmentCommand('sim')
   .option('--since <commit>', 'with --planted, only the bugs whose file or checker has changed since then')
   .option('--record', 'with --planted, store the seed that finds each bug, which the next search tries first')
   .addHelpText('after', `\nFaults, by class:\n${classes}`);
+
+for (const [name, { help }] of Object.entries(SCRIPTS)) program.option(`--${name}`, help);
 
 if (process.argv[2] === '--worker') work();
 else process.exit(await main(program.parse().opts<Flags>()));
@@ -140,25 +117,12 @@ async function main(flags: Flags): Promise<number> {
   const first = flags.seed ?? flags.first ?? Math.floor(Date.now() / 1_000);
   const count =
     flags.seed !== undefined ? 1 : flags.minutes !== undefined ? Number.MAX_SAFE_INTEGER : flags.seeds;
+  const script = (Object.keys(SCRIPTS) as ScriptName[]).find((name) => flags[name]);
   const run: RunFlags = {
+    ...flags,
     ...(flags.faults && { kinds: flags.faults }),
-    ...(flags.keep && { keep: flags.keep }),
-    ...(flags.services !== undefined && { services: flags.services }),
-    ...(flags.keys !== undefined && { keys: flags.keys }),
-    ...(flags.links !== undefined && { links: flags.links }),
-    ...(flags.typed !== undefined && { typed: flags.typed }),
-    ...(flags.backup !== undefined && { backup: flags.backup }),
-    ...(flags.shared !== undefined && { shared: flags.shared }),
     ...(flags.duration !== undefined && { durationMs: flags.duration }),
-    ...(flags.core && { core: true as const }),
-    ...(flags.overload && { overload: true as const }),
-    ...(flags.reverts && { reverts: true as const }),
-    ...(flags.lasting && { lasting: true as const }),
-    ...(flags.advice && { advice: true as const }),
-    ...(flags.disasters && { disasters: true as const }),
-    ...(flags.repeats && { repeats: true as const }),
-    ...(flags.floor && { floor: true as const }),
-    ...(flags.railway && { railway: true as const, diary: flags.diary === true }),
+    ...(script && { script }),
   };
   const progress = new Progress(count, flags.minutes);
   const result = await runSeeds({
@@ -179,8 +143,7 @@ async function main(flags: Flags): Promise<number> {
   const [failure] = result.failures;
   if (flags.railway) return printRailwayFigures(result, first) && failure === undefined ? 0 : 1;
   if (flags.overload) printOverloadFigures(result, first);
-  else if (flags.reverts || flags.lasting || flags.advice || flags.disasters || flags.repeats || flags.floor)
-    printSceneFigures(result, first);
+  else if (script) printSceneFigures(result, first);
   else if (flags.core) printCoreFigures(result, first);
   else {
     if (flags.shrink === true && failure !== undefined) await shrink(failure, run);

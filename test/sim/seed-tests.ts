@@ -1,4 +1,5 @@
 import { replayCommand } from './cli/report.js';
+import { SCRIPTS, type ScriptName } from './cli/scripts.js';
 import type { PlanOptions } from './plan.js';
 import type { Outcome } from './simulation.js';
 
@@ -17,4 +18,20 @@ export function complaint({ seed, failure }: Outcome, options: PlanOptions = {})
   if (failure === undefined) return undefined;
   const lines = [`seed ${seed} breaks ${failure.property}: ${failure.message}`, ...failure.dialogue];
   return `${lines.join('\n')}\n${replayCommand(seed, options)}`;
+}
+
+/**
+ * Runs seeds of a script, and returns the events that they have counted.
+ * @throws Error with the command that replays it, if a seed fails
+ */
+export async function eventsOf(script: ScriptName, seeds: readonly number[]): Promise<string[]> {
+  const simulate = await SCRIPTS[script].load();
+  const events: string[] = [];
+  for (const seed of seeds) {
+    const { failure, figures } = await simulate(seed);
+    if (failure)
+      throw new Error(`${failure.property}: ${failure.message}\n${replayCommand(seed, { script })}`);
+    events.push(...Object.keys(figures.happened));
+  }
+  return events;
 }

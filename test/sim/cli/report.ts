@@ -1,29 +1,21 @@
 /**
  * Formats the final report: statistics, and for a failure the violated property, the events before it, and the replay command.
  */
+
 import { compareText } from '../../../src/env/sorted.js';
 import type { FaultKind, PlanOptions } from '../plan.js';
 import { EVENTS } from '../railway/diary.js';
 import type { PoolResult } from './pool.js';
+import type { ScriptName } from './scripts.js';
 import type { Report } from './worker.js';
+
+/** The parts of a general seed that an option switches on or off. */
+const SWITCHES = ['services', 'typed', 'backup', 'shared', 'links', 'keys'] as const;
 
 export interface RunFlags extends PlanOptions {
   /** Simulates only Raft cores, without nodes or clients. See `test/sim/core/`. */
   readonly core?: true;
-  /** Simulates a flood at one node. See `test/sim/overload/`. */
-  readonly overload?: true;
-  /** Reverts a node to an image of its disk. See `test/sim/reverts/`. */
-  readonly reverts?: true;
-  /** Lets faults last, and judges the status. See `test/sim/lasting/`. */
-  readonly lasting?: true;
-  /** Lets faults last, and follows the advice of the status. */
-  readonly advice?: true;
-  /** Loses disks, and follows the manual. See `test/sim/disasters/`. */
-  readonly disasters?: true;
-  /** Repeats request ids after hours. See `test/sim/repeats/`. */
-  readonly repeats?: true;
-  /** Opens the disks of older releases. See `test/sim/floor/`. */
-  readonly floor?: true;
+  readonly script?: ScriptName;
   /** Simulates weeks of a railway. See `test/sim/railway/`. */
   readonly railway?: true;
   /** Prints every event of the railway. */
@@ -32,25 +24,15 @@ export interface RunFlags extends PlanOptions {
 
 /** Returns the shell command that replays the seed with the same options. */
 export function replayCommand(seed: number, run: RunFlags): string {
-  if (run.overload) return `npm run sim -- --overload --seed ${seed}`;
-  if (run.reverts) return `npm run sim -- --reverts --seed ${seed}`;
-  if (run.advice) return `npm run sim -- --advice --seed ${seed}`;
-  if (run.disasters) return `npm run sim -- --disasters --seed ${seed}`;
-  if (run.floor) return `npm run sim -- --floor --seed ${seed}`;
-  if (run.repeats) return `npm run sim -- --repeats --seed ${seed}`;
-  if (run.lasting) return `npm run sim -- --lasting --seed ${seed}`;
+  if (run.script) return `npm run sim -- --${run.script} --seed ${seed}`;
   if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];
   if (run.durationMs !== undefined) parts.push(`--duration ${run.durationMs}`);
   if (run.kinds !== undefined)
     parts.push(`--faults ${run.kinds.length === 0 ? 'none' : run.kinds.join(',')}`);
   if (run.keep !== undefined) parts.push(`--keep '${run.keep.join(',')}'`);
-  if (run.services !== undefined) parts.push(`--services ${run.services ? 'yes' : 'no'}`);
-  if (run.typed !== undefined) parts.push(`--typed ${run.typed ? 'yes' : 'no'}`);
-  if (run.backup !== undefined) parts.push(`--backup ${run.backup ? 'yes' : 'no'}`);
-  if (run.shared !== undefined) parts.push(`--shared ${run.shared ? 'yes' : 'no'}`);
-  if (run.links !== undefined) parts.push(`--links ${run.links ? 'yes' : 'no'}`);
-  if (run.keys !== undefined) parts.push(`--keys ${run.keys ? 'yes' : 'no'}`);
+  for (const name of SWITCHES)
+    if (run[name] !== undefined) parts.push(`--${name} ${run[name] ? 'yes' : 'no'}`);
   return parts.join(' ');
 }
 

@@ -2,15 +2,10 @@
 
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';
-import { simulateFloor } from '../floor/floor.js';
-import { simulateAdvice } from '../lasting/advice.js';
-import { simulateLasting } from '../lasting/lasting.js';
 import { takeUnlistedReasons } from '../listed-reasons.js';
-import { simulateOverload } from '../overload/overload.js';
-import { simulateRepeats } from '../repeats/repeats.js';
-import { simulateRevert } from '../reverts/reverts.js';
 import { type Failure, simulate } from '../simulation.js';
 import type { RunFlags } from './report.js';
+import { SCRIPTS } from './scripts.js';
 
 export interface Task {
   readonly seed: number;
@@ -29,13 +24,7 @@ export interface Report {
   readonly tookMs: number;
 }
 
-interface Ran {
-  readonly hash: string;
-  readonly figures: Figures;
-  readonly failure: Failure | undefined;
-  readonly faults: readonly number[];
-  readonly shape: string;
-}
+type Ran = Omit<Report, 'seed' | 'tookMs'>;
 
 async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
   if (run.railway) {
@@ -44,14 +33,7 @@ async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
     if (run.diary) process.stdout.write(`${diary.join('\n')}\n`);
     return { ...ran, faults: [] };
   }
-  if (run.disasters)
-    return { ...(await (await import('../disasters/disasters.js')).simulateDisaster(seed)), faults: [] };
-  if (run.overload) return { ...(await simulateOverload(seed)), faults: [] };
-  if (run.reverts) return { ...(await simulateRevert(seed)), faults: [] };
-  if (run.floor) return { ...(await simulateFloor(seed)), faults: [] };
-  if (run.repeats) return { ...(await simulateRepeats(seed)), faults: [] };
-  if (run.lasting) return { ...(await simulateLasting(seed)), faults: [] };
-  if (run.advice) return { ...(await simulateAdvice(seed)), faults: [] };
+  if (run.script) return { ...(await (await SCRIPTS[run.script].load())(seed)), faults: [] };
   if (run.core) {
     const { schedule, hash, figures, failure } = simulateCore(seed);
     const shape = `${schedule.voters} cores, ack quorum ${schedule.ackQuorum}, ${schedule.steps} steps`;

@@ -1,16 +1,10 @@
 import { expect, it } from 'vitest';
-import { simulateDisaster } from './disasters.js';
+import { eventsOf } from '../seed-tests.js';
 
 const SEEDS = [2, 3, 5, 8, 9, 10, 18, 25, 50, 102, 1_799_071_398, 1_799_074_181, 1_799_078_997];
 
 it('keeps the guarantees when disks are lost during a change, and an operator follows the manual', async () => {
-  const events = new Set<string>();
-  for (const seed of SEEDS) {
-    const { failure, figures } = await simulateDisaster(seed);
-    expect(failure, `npm run sim -- --disasters --seed ${seed}`).toBeUndefined();
-    for (const event of Object.keys(figures.happened)) events.add(event);
-  }
-  expect([...events]).toEqual(
+  expect(await eventsOf('disasters', SEEDS)).toEqual(
     expect.arrayContaining([
       'cluster: takes payments',
       'the sale is resumed without payments',
