@@ -34,7 +34,12 @@ function entryOf(commands: readonly pb.Command.$Properties[]): Uint8Array {
   const entry = new CommandEntry(ENTRY_FORMAT_MAX, 1);
   for (const command of commands) {
     const bytes = pb.Command.encode(command).finish();
-    entry.add({ caller: 'buyer-1', seller: '' }, bytes, false, command.purchase ? command : undefined);
+    entry.add(
+      { caller: 'buyer-1', seller: '' },
+      bytes,
+      false,
+      command.purchase ? new pb.Command(command) : undefined,
+    );
   }
   return entry.encode({ timeMs: NOW_MS, latestMs: 0, nameDigest: false, notes: kind !== 'plain' });
 }

@@ -2,7 +2,7 @@
  * Measures the seat inventory: first choosing and taking seats in a class of 1,200, then whole purchases through the state
  * machine, from encoded command to answer. Run `npm run build && node dist/bench/inventory.js`.
  */
-import type { pb } from '../src/proto/index.js';
+import { pb } from '../src/proto/index.js';
 import { Inventory } from '../src/store/tickets/seats/inventory.js';
 import { SeatLayout } from '../src/store/tickets/seats/seat-layout.js';
 import { encodeEntry, Replica } from '../src/store/tickets/testing/replica.js';
@@ -15,7 +15,7 @@ const COACHES = Array.from({ length: 16 }, (_, at) => ({
   windows: 'AF',
   aisles: 'CD',
 }));
-const layout = new SeatLayout(COACHES);
+const layout = new SeatLayout(COACHES.map((each) => new pb.Coach(each)));
 
 /** A small linear congruential generator: the same journeys each time. */
 function journeys(segments: number, count: number): { from: number; to: number }[] {

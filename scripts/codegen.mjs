@@ -50,12 +50,29 @@ function trimmed(code) {
 }
 
 /**
- * Declares the nested messages of a class as classes too, because `decode` fills them with defaults as it does the outer message.
- * `pb.Order` is then the type of a decoded order at every depth, and `pb.Order.$Properties` the type of one that is to be encoded.
+ * Makes each constructor resolve the defaults of its nested messages too, as `decode` does. The decoder shows which fields are
+ * messages, because it calls their decoders.
+ */
+function deeplyConstructed(code) {
+  const copying =
+    /if \(properties\)\n +for \(let keys[^;]*;[^;]*;[^;]*;(?=.*?\.decode = function(.*?)return message;)/gs;
+  const nested = /message(?:\.(\w+)|\["(\w+)"\])(?: = |\.push\()(\$root\.[\w.]+)\.decode\(/g;
+  return code.replaceAll(copying, (_, decoder) => {
+    const types = decoder.matchAll(nested).map(([, name, quoted, type]) => `${name ?? quoted}: ${type}`);
+    return `if (properties) $protobuf.copyFields(this, properties, { ${[...types].join(', ')} });`;
+  });
+}
+
+/**
+ * Makes the declaration of each class describe a decoded message exactly. Its nested messages are classes too. A field whose default
+ * is inherited is an accessor, because the compiler then knows that a spread does not copy it.
  */
 function deeplyDecoded(declarations) {
   return declarations.replaceAll(/^( *)class \w+ \{$.*?^\1\}$/gms, (body) =>
-    body.replaceAll(/^( *\w+\??: \(?[\w.]+)\.\$Properties/gm, '$1'),
+    body
+      .replaceAll(/ & [\w.]+\.\$Shape/g, '')
+      .replaceAll(/^( *\w+\??: \(?[\w.]+)\.\$Properties/gm, '$1')
+      .replaceAll(/^( *)(\w+): ([\w.]+);$/gm, '$1get $2(): $3;\n$1set $2(value: $3);'),
   );
 }
 
@@ -98,7 +115,7 @@ try {
   writeFileSync(js, withoutBodies(code));
   run('pbts', '-o', types, js);
   mkdirSync(TARGET, { recursive: true });
-  write('index.js', trimmed(code));
+  write('index.js', deeplyConstructed(trimmed(code)));
   write('index.d.ts', deeplyDecoded(readFileSync(types, 'utf8')));
 } finally {
   rmSync(out, { recursive: true });

@@ -3,7 +3,9 @@
  * from the placement driver. If the driver does not respond, `railkv status` still shows everything else, so it works while group 0
  * has no leader.
  */
+
 import { type NodeInfo, type PlacementOperator, type RailkvClient, RailkvError } from '../client/index.js';
+import { pb } from '../proto/index.js';
 import { NODE_TIMEOUT_MS } from './cluster-view.js';
 import { type Replication, replicationOf } from './groups/replication.js';
 
@@ -47,14 +49,14 @@ export async function askPlacement(
       client.operations.nodes({ timeoutMs }),
       client.operations.operators({ limit: OPERATORS_COUNTED }, { timeoutMs }),
     ]);
-    const { on, repairs, reason, caller } = listed.settings?.maintenance ?? {};
+    const { on, repairs, reason, caller } = listed.settings?.maintenance ?? new pb.Maintenance();
     return {
       nodes: new Map(listed.nodes.map((info) => [info.node?.nodeId ?? '', info])),
       maintenance: {
-        on: on ?? false,
-        repairs: repairs ?? false,
-        reason: reason ?? '',
-        caller: caller ?? '',
+        on,
+        repairs,
+        reason,
+        caller,
       },
       operators: running.operators.length,
       running: running.operators,

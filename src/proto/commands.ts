@@ -27,7 +27,10 @@ type Maybe<T> = T | null | undefined;
 export type CommandKind = Exclude<keyof Command, 'requestId' | 'notAfterMs' | 'body' | '$unknowns'>;
 
 /** The message of each kind of command. */
-export type Bodies = { readonly [Kind in CommandKind]: NonNullable<Command[Kind]> };
+type Bodies = { readonly [Kind in CommandKind]: NonNullable<Command[Kind]> };
+
+/** The decoded message of each kind of command. */
+export type DecodedBodies = { readonly [Kind in CommandKind]: NonNullable<pb.Command[Kind]> };
 
 interface CommandRules {
   readonly roles: Roles;
@@ -204,8 +207,8 @@ export function kindOf(command: Command): CommandKind | undefined {
 }
 
 /** @param kind the result of `kindOf(command)` */
-export const bodyOf = <Kind extends CommandKind>(command: Command, kind: Kind): Bodies[Kind] =>
-  command[kind] as Bodies[Kind];
+export const bodyOf = <Kind extends CommandKind>(command: pb.Command, kind: Kind): DecodedBodies[Kind] =>
+  command[kind] as DecodedBodies[Kind];
 
 /** Makes a function that reads one part of the subject of any command. */
 function subjectPart<Part>(
@@ -215,7 +218,7 @@ function subjectPart<Part>(
   ) => Maybe<Part>,
 ): (command: Command) => Part | undefined {
   const readKind = <Kind extends CommandKind>(command: Command, kind: Kind): Maybe<Part> =>
-    read<Kind>(COMMANDS[kind], bodyOf(command, kind));
+    read<Kind>(COMMANDS[kind], command[kind] as Bodies[Kind]);
   return (command) => {
     const kind = kindOf(command);
     return kind === undefined ? undefined : (readKind(command, kind) ?? undefined);
@@ -225,8 +228,11 @@ function subjectPart<Part>(
 const runOfAny = subjectPart((row, body) => row.run?.(body));
 
 /** The run that a command addresses, or undefined for a command on a plain key. */
-export const commandRun = (command: Command): pb.RunKey.$Properties | undefined =>
-  command.purchase ? (command.purchase.run ?? undefined) : runOfAny(command);
+export function commandRun(command: pb.Command): pb.RunKey | undefined;
+export function commandRun(command: Command): pb.RunKey | undefined;
+export function commandRun(command: Command): pb.RunKey.$Properties | undefined {
+  return command.purchase ? (command.purchase.run ?? undefined) : runOfAny(command);
+}
 
 /** The plain key by which a command is routed, if it is about one. */
 export const commandPlainKey = subjectPart((row, body) => row.key?.(body));

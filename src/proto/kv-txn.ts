@@ -50,8 +50,8 @@ export function txnKeys({ conditions, success, failure }: pb.KvTxn.$Properties):
 }
 
 /** Whether a transaction has an operation on the queue of a lock. */
-export const usesLockQueue = ({ success, failure }: pb.KvTxn.$Properties): boolean =>
-  [success, failure].some((branch) => branch?.some(({ acquire, leave }) => acquire ?? leave));
+export const usesLockQueue = ({ success, failure }: pb.KvTxn): boolean =>
+  [success, failure].some((branch) => branch.some(({ acquire, leave }) => acquire ?? leave));
 
 export function keyProblem(key: Maybe<string>): Problem | undefined {
   const field = 'key';
@@ -72,22 +72,18 @@ export function ttlProblem(field: string, ttlMs: number): Problem | undefined {
 }
 
 /** Checks what a compare-and-set says about the key's expiry. */
-export function swapExpiryProblem({
-  ttlMs,
-  keepTtl,
-  remove,
-}: pb.KvCompareAndSet.$Properties): Problem | undefined {
+export function swapExpiryProblem({ ttlMs, keepTtl, remove }: pb.KvCompareAndSet): Problem | undefined {
   if (!ttlMs) return undefined;
   if (keepTtl || remove) return { field: 'ttl_ms', message: 'cannot be combined with keep_ttl or remove' };
   return ttlProblem('ttl_ms', ttlMs);
 }
 
 /** A key of the services is deleted only by its own command, because the backup recognises an erasure by that command. */
-export function deletePageProblem({ keys }: pb.KvDeletePage.$Properties): Problem | undefined {
-  if (!keys?.length || keys.length > DELETE_PAGE_KEYS_MAX)
+export function deletePageProblem({ keys }: pb.KvDeletePage): Problem | undefined {
+  if (!keys.length || keys.length > DELETE_PAGE_KEYS_MAX)
     return {
       field: 'keys',
-      message: `must have from 1 to ${DELETE_PAGE_KEYS_MAX} keys, but has ${keys?.length ?? 0}`,
+      message: `must have from 1 to ${DELETE_PAGE_KEYS_MAX} keys, but has ${keys.length}`,
     };
   for (const [at, key] of keys.entries()) {
     const message = isServiceKey(key)

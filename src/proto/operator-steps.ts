@@ -45,7 +45,7 @@ export function describeStep(step: OperatorStep): string {
   }
 }
 
-export function stepToWire(step: OperatorStep): pb.OperatorStep.$Properties {
+export function stepToWire(step: OperatorStep): pb.OperatorStep {
   switch (step.kind) {
     case 'addLearner':
       return { addLearner: { nodeId: step.node } };

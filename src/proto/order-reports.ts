@@ -12,7 +12,7 @@ import type { pb } from './index.js';
 export const NO_CONTACT = 'nobody to tell';
 
 interface Report {
-  readonly order?: pb.OrderRef.$Properties | null;
+  readonly order?: pb.OrderRef | null;
 }
 
 export function reportOf(command: pb.Command.$Properties): Report | undefined {

@@ -120,4 +120,22 @@ for (const type of ['int64', 'sint64', 'fixed64', 'sfixed64'])
     return numberOf(protobuf.Reader.prototype[type].call(this));
   };
 
-export default { Reader, Writer, util: { ...protobuf.util, Long: undefined }, roots: {} };
+/** Returns a message or a list of messages with the defaults resolved. One that is resolved already keeps its identity. */
+function resolved(Type, value) {
+  if (!Array.isArray(value)) return value instanceof Type ? value : new Type(value);
+  return value.every((each) => each instanceof Type) ? value : value.map((each) => resolved(Type, each));
+}
+
+/**
+ * The body of every message's constructor. It copies the fields that are set, and resolves the defaults of nested messages.
+ * @param nested The class of each field that holds a message or a list of messages.
+ */
+function copyFields(message, properties, nested) {
+  for (const name of Object.keys(properties)) {
+    const value = properties[name];
+    if (value === undefined || value === null || name === '__proto__') continue;
+    message[name] = Object.hasOwn(nested, name) ? resolved(nested[name], value) : value;
+  }
+}
+
+export default { Reader, Writer, copyFields, util: { ...protobuf.util, Long: undefined }, roots: {} };

@@ -23,7 +23,7 @@ export interface Method<Request, DecodedRequest extends Request, Response, Decod
 }
 
 interface Codecs {
-  requestSerialize(message: never): Buffer;
+  requestDeserialize(bytes: Buffer): unknown;
   responseSerialize(message: never): Buffer;
 }
 
@@ -33,7 +33,7 @@ interface Codecs {
  */
 export type Served<Method extends Codecs> = (
   caller: Caller,
-  request: Parameters<Method['requestSerialize']>[0],
+  request: ReturnType<Method['requestDeserialize']>,
   deadlineMs: number,
 ) => Promise<Parameters<Method['responseSerialize']>[0]>;
 

@@ -155,7 +155,7 @@ function encodeDetails(reason: Reason, failure: pb.Failure.$Properties): Uint8Ar
     domain: ERROR_DOMAIN,
     metadata: failure.metadata ?? null,
   }).finish();
-  const details: wellKnown.Any.$Properties[] = [
+  const details: wellKnown.Any[] = [
     { type_url: ERROR_INFO, value: info },
     { type_url: FAILURE, value: pb.Failure.encode({ ...failure, order: null }).finish() },
   ];
@@ -192,6 +192,6 @@ function wellFormedTexts(
 /** Replaces lone surrogates. They have no UTF-8 encoding, so neither protobuf nor a header could carry them. */
 const wellFormed = (text: string): string => text.replace(/\p{Surrogate}/gu, '?');
 
-function milliseconds(duration: wellKnown.Duration.$Properties | null | undefined): number {
+function milliseconds(duration: wellKnown.Duration | null | undefined): number {
   return Math.ceil((duration?.seconds ?? 0) * 1_000 + (duration?.nanos ?? 0) / 1_000_000);
 }

@@ -15,14 +15,14 @@ export interface WithdrawalSummary {
 
 /** Returns the field `withdrawn` of a status, or no field if the process has reported no list. */
 export const withdrawnFromWire = (
-  wire: pb.WithdrawalSummary.$Properties | null | undefined,
+  wire: pb.WithdrawalSummary | null | undefined,
 ): { readonly withdrawn?: WithdrawalSummary } =>
   wire
     ? {
         withdrawn: {
-          holders: wire.holders ?? 0,
-          latestMs: wire.latestMs ?? 0,
-          checksum: wire.checksum ?? 0,
+          holders: wire.holders,
+          latestMs: wire.latestMs,
+          checksum: wire.checksum,
           ...(wire.modifiedMs ? { modifiedMs: wire.modifiedMs } : {}),
         },
       }

@@ -43,7 +43,7 @@ export interface TicketsService
   extends Omit<ServedAll<typeof TICKETS>, 'queryLine' | 'getRun' | 'readAvailability'> {
   readonly execute: WithSignal<Served<typeof TICKETS.execute>>;
   /** Executes a batch with one log entry per group. It uses a callback, because a promise per command would be too costly. */
-  executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void;
+  executeBatch(caller: Caller, batch: pb.CommandBatch, deadlineMs: number, reply: Reply): void;
   readonly queryLine: ServedEncoded<typeof TICKETS.queryLine>;
   readonly getRun: ServedEncoded<typeof TICKETS.getRun>;
   readonly readAvailability: ServedEncoded<typeof TICKETS.readAvailability>;
@@ -62,9 +62,9 @@ export interface PlacementService extends Omit<ServedAll<typeof PLACEMENT_CATALO
 
 export interface AdminService extends ServedAll<typeof ADMIN> {
   /** Streams the rows of a replica at one log index. Ending the iteration releases the scan's resources. */
-  scanReplica(request: pb.ScanReplicaRequest.$Properties): AsyncIterable<pb.SnapshotChunk.$Properties>;
+  scanReplica(request: pb.ScanReplicaRequest): AsyncIterable<pb.SnapshotChunk.$Properties>;
   /** @throws RailkvError GROUP_NOT_FOUND if a requested group has no replica on this node. */
-  scrub(request: pb.ScrubRequest.$Properties): AsyncIterable<pb.ScrubProgress.$Properties>;
+  scrub(request: pb.ScrubRequest): AsyncIterable<pb.ScrubProgress.$Properties>;
   compact(): AsyncIterable<pb.CompactProgress.$Properties>;
 }
 
@@ -98,10 +98,10 @@ export interface ForwardingService {
   forward(
     caller: Caller,
     from: string,
-    request: pb.ForwardRequest.$Properties,
+    request: pb.ForwardRequest,
     deadlineMs: number,
     signal?: AbortSignal,
-  ): Promise<pb.ForwardResponse.$Properties>;
+  ): Promise<pb.ForwardResponse>;
 }
 
 /** The typed calls, which this node routes to the groups that hold their keys. */
@@ -125,7 +125,7 @@ export interface TypedService {
     caller: Caller,
     request: pb.WatchKeysRequest,
     signal: AbortSignal,
-  ): AsyncIterable<pb.WatchKeysResponse.$Properties>;
+  ): AsyncIterable<pb.WatchKeysResponse>;
 }
 
 export interface Services {

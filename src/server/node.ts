@@ -13,7 +13,7 @@ import { endProcess } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
 import { sleep } from '../env/sleep.js';
 import { RailkvError } from '../proto/errors.js';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { KEYS } from '../proto/services.js';
 import { LEVEL_HOLD_KEY } from '../rules/cluster/level-hold.js';
 import { nodeFromWire, placementGroup } from '../shard/descriptor.js';
@@ -131,7 +131,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
     const identity = { cluster: config.clusterId, node: config.nodeId };
     await NodeStore.create(disk, identity, limits);
     const nodes = config.nodes.map(({ labels, ...node }) =>
-      nodeFromWire({ ...node, labels: { ...labels }, revision: 1 }),
+      nodeFromWire(new pb.NodeDescriptor({ ...node, labels: { ...labels }, revision: 1 })),
     );
     const meta = firstMeta(placementGroup(nodes), config.nodeId);
     if (meta === undefined) return;
@@ -238,7 +238,11 @@ export class RailNode implements NodeRef<keyof NodeCore> {
   }
 
   async status(groups = false): Promise<pb.NodeStatusResponse.$Properties> {
-    return await this.services.admin.nodeStatus(THIS_NODE, { groups }, Number.POSITIVE_INFINITY);
+    return await this.services.admin.nodeStatus(
+      THIS_NODE,
+      new pb.NodeStatusRequest({ groups }),
+      Number.POSITIVE_INFINITY,
+    );
   }
 
   /** Stops gracefully: transfers leaderships, checkpoints the applied state, and closes the store. */

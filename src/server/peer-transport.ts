@@ -38,7 +38,7 @@ export interface PeerHandlers {
    * Validates a peer's Hello, in either direction, before any other message of the stream is trusted. Returns undefined to
    * accept.
    */
-  checkHello(hello: pb.Hello.$Properties): HelloRefusal | undefined;
+  checkHello(hello: pb.Hello): HelloRefusal | undefined;
   /** Reports that a peer rejected this node's Hello. */
   refused(byNode: string, refusal: HelloRefusal): void;
   /**
@@ -51,9 +51,9 @@ export interface PeerHandlers {
    * Delivers a frame from an accepted stream. Its `bytes` fields may be views of a shared buffer, so the host copies any that it
    * keeps.
    */
-  frame(fromNode: string, incarnation: number, frame: pb.PeerFrame.$Properties): void;
-  pullSnapshot(request: pb.PullSnapshotRequest.$Properties): AsyncIterable<pb.SnapshotChunk.$Properties>;
-  pullPlacement(request: pb.PullPlacementRequest.$Properties): Promise<pb.PlacementDelta.$Properties>;
+  frame(fromNode: string, incarnation: number, frame: pb.PeerFrame): void;
+  pullSnapshot(request: pb.PullSnapshotRequest): AsyncIterable<pb.SnapshotChunk.$Properties>;
+  pullPlacement(request: pb.PullPlacementRequest): Promise<pb.PlacementDelta.$Properties>;
 }
 
 export interface PeerTransport {
@@ -74,12 +74,6 @@ export interface PeerTransport {
    * Streams a snapshot from a peer. Ending the iteration cancels the pull.
    * @throws RailkvError UNREACHABLE, or the error with which the peer rejected the request.
    */
-  pullSnapshot(
-    node: string,
-    request: pb.PullSnapshotRequest.$Properties,
-  ): AsyncIterable<pb.SnapshotChunk.$Properties>;
-  pullPlacement(
-    node: string,
-    request: pb.PullPlacementRequest.$Properties,
-  ): Promise<pb.PlacementDelta.$Properties>;
+  pullSnapshot(node: string, request: pb.PullSnapshotRequest): AsyncIterable<pb.SnapshotChunk>;
+  pullPlacement(node: string, request: pb.PullPlacementRequest): Promise<pb.PlacementDelta>;
 }

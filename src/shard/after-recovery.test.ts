@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { lineRange } from '../rules/cluster/line-ranges.js';
 import { reconcile } from './after-recovery.js';
 import { FIRST_LINE_GROUP } from './descriptor.js';
@@ -187,7 +187,7 @@ describe('a line that is new to group 0 after a recovery', () => {
   const latestReports = (reports: Record<string, pb.NodeReport.$Properties>) => ({
     node: (id: string) => {
       const report = reports[id];
-      return report === undefined ? undefined : { report, atMs: 0 };
+      return report === undefined ? undefined : { report: new pb.NodeReport(report), atMs: 0 };
     },
   });
 
@@ -227,14 +227,17 @@ describe('the record of a recovery', () => {
   it('reaches group 0 from any node that took part, and every node from there', () => {
     const machine = bootstrapped();
     const said = {
-      node: (id: string) => ({ report: { recoveries: id === 'n2' ? [RECOVERY] : [] }, atMs: 0 }),
+      node: (id: string) => ({
+        report: new pb.NodeReport({ recoveries: id === 'n2' ? [RECOVERY] : [] }),
+        atMs: 0,
+      }),
     };
     const facts = { view: machine.view, reconciledEpoch: 0 };
     const { command } = reconcile(0, facts, [], said);
     expect(command).toEqual({ noteRecoveries: { recoveries: [RECOVERY] } });
     recovered(machine, command ?? {}, 0);
     const joined = new PlacementView();
-    joined.applyDelta(machine.view.delta(0));
+    joined.applyDelta(new pb.PlacementDelta(machine.view.delta(0)));
     expect(joined.recoveries).toEqual([{ epoch: 1, id: 'a1', lostNodes: ['n3'] }]);
     expect(reconcile(0, { ...facts, view: machine.view }, [], said).command).toBeUndefined();
   });
@@ -252,10 +255,10 @@ describe('a node that knows entries which group 0 lost', () => {
         node: { ...NODES[0], nodeId: 'n9', joinId: 'x', peerAddress: 'a:1', clientAddress: 'a:2' },
       },
     });
-    node.applyDelta(before.view.delta(0));
+    node.applyDelta(new pb.PlacementDelta(before.view.delta(0)));
     recovered(machine, { noteRecoveries: { recoveries: [RECOVERY], allHeard: true } });
     recovered(machine, register('huning', 'jingguang'));
-    node.applyDelta(machine.view.delta(node.revision));
+    node.applyDelta(new pb.PlacementDelta(machine.view.delta(node.revision)));
     expect(node.groups()).toEqual(machine.view.groups());
     expect(node.nodes()).toEqual(machine.view.nodes());
     expect(node.revision).toBe(machine.revision);

@@ -52,7 +52,7 @@ export const firstPlannedGroup = (recoveryEpoch: number): GroupId => (recoveryEp
  * @returns the shrunken group, if any, and the adopted group; undefined if the report is invalid or cannot be adopted yet
  */
 export function adopted(
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   view: Pick<PlacementView, 'node' | 'groups'>,
   revision: number,
   createdAtMs: number,
@@ -78,17 +78,14 @@ export function adopted(
 }
 
 /** Returns the range in a report, unless the report lacks one or cannot describe a group. */
-export function validRange(
-  report: pb.GroupReport.$Properties,
-  view: Pick<PlacementView, 'node'>,
-): KeyRange | undefined {
+export function validRange(report: pb.GroupReport, view: Pick<PlacementView, 'node'>): KeyRange | undefined {
   const replicas = replicasFromWire(report.replicas);
   const range = {
     start: Uint8Array.from(report.range?.start ?? []),
     end: Uint8Array.from(report.range?.end ?? []),
   };
   const invalid =
-    (report.group ?? PLACEMENT_GROUP) === PLACEMENT_GROUP ||
+    report.group === PLACEMENT_GROUP ||
     !report.range ||
     isEmptyRange(range) ||
     replicas.every(({ learner }) => learner) ||
@@ -99,7 +96,7 @@ export function validRange(
 
 /** Builds the descriptor of an unknown group. @param holder the group that had its keys, whose wanted state it inherits */
 export function described(
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   range: KeyRange,
   holder: PlacedGroup | undefined,
   revision: number,
@@ -107,14 +104,14 @@ export function described(
 ): PlacedGroup {
   const replicas = replicasFromWire(report.replicas);
   return {
-    group: report.group ?? PLACEMENT_GROUP,
+    group: report.group,
     range,
     epoch: { confVersion: report.epoch?.confVersion ?? 0, rangeVersion: report.epoch?.rangeVersion ?? 0 },
     replicas,
-    ackQuorum: report.ackQuorum ?? 0,
+    ackQuorum: report.ackQuorum,
     revision,
     createdAtMs,
-    leader: { replica: report.leaderReplicaId ?? 0, term: report.leaderTerm ?? 0 },
+    leader: { replica: report.leaderReplicaId, term: report.leaderTerm },
     // Use the configured number of replicas, not the number that survived.
     wantedReplicas: holder?.wantedReplicas ?? 0,
     // As after any split, the child inherits the learners that the placement driver added to its parent. The driver cleans up only
@@ -124,7 +121,7 @@ export function described(
     ),
     ...(holder?.intent
       ? { intent: inheritedIntent(holder.intent) }
-      : (report.keptAckQuorum ?? 0) > 0 && { keptAckQuorum: report.keptAckQuorum ?? 0 }),
+      : report.keptAckQuorum > 0 && { keptAckQuorum: report.keptAckQuorum }),
   };
 }
 
@@ -161,7 +158,7 @@ export function lostCandidates({
  */
 export function noteRecoveries(
   state: PlacementState,
-  asked: pb.NoteRecoveries.$Properties,
+  asked: pb.NoteRecoveries,
   { recoveryEpoch }: Pick<pb.PlacementEntry, 'recoveryEpoch'>,
 ): PlacementAnswer {
   const { head } = state;
@@ -196,7 +193,10 @@ export function reconcile(
   const members = view.nodes().filter(({ state }) => state !== 'removed');
   let recoveries = mergeRecoveries(view.recoveries, own);
   for (const { node } of members)
-    recoveries = mergeRecoveries(recoveries, recoveriesFromWire(latestReports.node(node)?.report.recoveries));
+    recoveries = mergeRecoveries(
+      recoveries,
+      recoveriesFromWire(latestReports.node(node)?.report.recoveries ?? []),
+    );
   const updated = recoveries === view.recoveries ? undefined : recoveriesToWire(recoveries);
   const command = updated && { noteRecoveries: { recoveries: updated } };
   if (epoch <= reconciledEpoch) return { command, waitsFor: '' };
@@ -211,7 +211,7 @@ export function reconcile(
     if (lostIn(recoveries, node) !== undefined) continue;
     const report = latestReports.node(node)?.report;
     const unknown = report?.unknownGroups ?? [];
-    if (report === undefined || (report.placementRevision ?? 0) < epochStart(epoch)) missing.push(node);
+    if (report === undefined || report.placementRevision < epochStart(epoch)) missing.push(node);
     else if (unknown.length > 0)
       missing.push(`the leader of group ${unknown.join(', ')}, which has a replica on ${node}`);
   }

@@ -20,13 +20,13 @@ export interface ReportedVersion {
  * Raises the level if the entry shows that every node supports it. A node that joined after the entry was proposed blocks the
  * change.
  */
-export function raiseLevel(state: PlacementState, asked: pb.RaiseLevel.$Properties): PlacementAnswer {
+export function raiseLevel(state: PlacementState, asked: pb.RaiseLevel): PlacementAnswer {
   const { head, view } = state;
   const level = levelFromWire(asked.level);
   if (!state.bootstrapped)
     return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
   if (level <= head.level) return { kind: 'raised', level: head.level };
-  const reports = new Map((asked.nodes ?? []).map((node) => [node.nodeId ?? '', node]));
+  const reports = new Map(asked.nodes.map((node) => [node.nodeId, node]));
   const members = view.nodes().filter((node) => node.state !== 'removed');
   const old = members.filter(({ node }) => levelFromWire(reports.get(node)?.level) < level);
   if (old.length > 0)
@@ -52,15 +52,12 @@ const VERSION_LENGTH_MAX = 64;
 export const keptVersion = (reported: string | null | undefined): string =>
   (reported ?? '').slice(0, VERSION_LENGTH_MAX).replace(/[\uD800-\uDBFF]$/u, '\uFFFD');
 
-export function checkJoinLevel(
-  clusterLevel: number,
-  wire: pb.NodeDescriptor.$Properties,
-): PlacementRefusal | undefined {
+export function checkJoinLevel(clusterLevel: number, wire: pb.NodeDescriptor): PlacementRefusal | undefined {
   const level = levelFromWire(wire.level);
   if (level >= clusterLevel) return undefined;
   return refuse(
     'VERSION_TOO_OLD',
-    `the cluster is at level ${clusterLevel}, and node ${wire.nodeId ?? ''} (railkv ${wire.version ?? ''}) supports levels up to ${level}: install the version that the other nodes run, then join again`,
+    `the cluster is at level ${clusterLevel}, and node ${wire.nodeId} (railkv ${wire.version}) supports levels up to ${level}: install the version that the other nodes run, then join again`,
   );
 }
 

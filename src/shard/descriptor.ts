@@ -141,7 +141,7 @@ export function placementGroup(nodes: readonly PlacedNode[], createdAtMs = 0): P
   return { ...newGroup(PLACEMENT_GROUP, PLACEMENT_RANGE, carriers, made), wantedReplicas: carriers.length };
 }
 
-export function nodeToWire(node: PlacedNode): pb.NodeDescriptor.$Properties {
+export function nodeToWire(node: PlacedNode): pb.NodeDescriptor {
   return {
     nodeId: node.node,
     peerAddress: node.peerAddress,
@@ -160,23 +160,23 @@ export function nodeToWire(node: PlacedNode): pb.NodeDescriptor.$Properties {
   };
 }
 
-export function nodeFromWire(wire: pb.NodeDescriptor.$Properties): PlacedNode {
-  const labels = Object.entries(wire.labels ?? {}).sort((a, b) => compareText(a[0], b[0]));
+export function nodeFromWire(wire: pb.NodeDescriptor): PlacedNode {
+  const labels = Object.entries(wire.labels).sort((a, b) => compareText(a[0], b[0]));
   return {
-    node: wire.nodeId ?? '',
-    peerAddress: wire.peerAddress ?? '',
-    clientAddress: wire.clientAddress ?? '',
+    node: wire.nodeId,
+    peerAddress: wire.peerAddress,
+    clientAddress: wire.clientAddress,
     labels: new Map(labels),
-    placement: wire.placement ?? false,
-    revision: wire.revision ?? 0,
-    state: NODE_STATES[wire.state ?? 0] ?? 'active',
-    health: NODE_HEALTHS[wire.health ?? 0] ?? 'up',
-    version: wire.version ?? '',
-    joinId: wire.joinId ?? '',
-    healthSinceMs: wire.healthSinceMs ?? 0,
-    stateSinceMs: wire.stateSinceMs ?? 0,
+    placement: wire.placement,
+    revision: wire.revision,
+    state: NODE_STATES[wire.state] ?? 'active',
+    health: NODE_HEALTHS[wire.health] ?? 'up',
+    version: wire.version,
+    joinId: wire.joinId,
+    healthSinceMs: wire.healthSinceMs,
+    stateSinceMs: wire.stateSinceMs,
     level: levelFromWire(wire.level),
-    lost: wire.lost ?? false,
+    lost: wire.lost,
   };
 }
 
@@ -199,40 +199,40 @@ export function groupToWire(group: PlacedGroup): pb.GroupDescriptor.$Properties 
   };
 }
 
-export function groupFromWire(wire: pb.GroupDescriptor.$Properties): PlacedGroup {
+export function groupFromWire(wire: pb.GroupDescriptor): PlacedGroup {
   const split = reservationFromWire(wire.split);
   return {
-    group: wire.group ?? 0,
+    group: wire.group,
     range: {
       start: Uint8Array.from(wire.range?.start ?? []),
       end: Uint8Array.from(wire.range?.end ?? []),
     },
     epoch: { confVersion: wire.epoch?.confVersion ?? 0, rangeVersion: wire.epoch?.rangeVersion ?? 0 },
     replicas: replicasFromWire(wire.replicas),
-    ackQuorum: wire.ackQuorum ?? 0,
-    revision: wire.revision ?? 0,
-    createdAtMs: wire.createdAtMs ?? 0,
-    leader: { replica: wire.leaderReplicaId ?? 0, term: wire.leaderTerm ?? 0 },
-    wantedReplicas: wire.wantedReplicas ?? 0,
-    placementLearners: [...(wire.placementLearners ?? [])],
-    ...((wire.keptAckQuorum ?? 0) > 0 && { keptAckQuorum: wire.keptAckQuorum ?? 0 }),
+    ackQuorum: wire.ackQuorum,
+    revision: wire.revision,
+    createdAtMs: wire.createdAtMs,
+    leader: { replica: wire.leaderReplicaId, term: wire.leaderTerm },
+    wantedReplicas: wire.wantedReplicas,
+    placementLearners: [...wire.placementLearners],
+    ...(wire.keptAckQuorum > 0 && { keptAckQuorum: wire.keptAckQuorum }),
     ...(wire.intent && { intent: intentFromWire(wire.intent) }),
     ...(split && { split }),
   };
 }
 
-export const replicasFromWire = (replicas: readonly pb.Replica.$Properties[] | null | undefined): Member[] =>
-  (replicas ?? []).map((replica) => ({
-    replica: replica.replicaId ?? 0,
-    node: replica.nodeId ?? '',
-    learner: replica.learner ?? false,
+export const replicasFromWire = (replicas: readonly pb.Replica[]): Member[] =>
+  replicas.map((replica) => ({
+    replica: replica.replicaId,
+    node: replica.nodeId,
+    learner: replica.learner,
   }));
 
 /**
  * Returns the part of a descriptor that a client needs to route requests.
  * @param leader a hint, or 0 if the leader is unknown
  */
-export function routeToWire(group: PlacedGroup, leader: ReplicaId): pb.Route.$Properties {
+export function routeToWire(group: PlacedGroup, leader: ReplicaId): pb.Route {
   return {
     group: group.group,
     range: { start: group.range.start, end: group.range.end },
@@ -243,7 +243,7 @@ export function routeToWire(group: PlacedGroup, leader: ReplicaId): pb.Route.$Pr
   };
 }
 
-const replicaToWire = (replica: Member): pb.Replica.$Properties => ({
+const replicaToWire = (replica: Member): pb.Replica => ({
   replicaId: replica.replica,
   nodeId: replica.node,
   learner: replica.learner,
@@ -258,12 +258,12 @@ export const decodeGroup = (bytes: Uint8Array): PlacedGroup =>
   groupFromWire(pb.GroupDescriptor.decode(bytes));
 
 export function reservationFromWire(
-  wire: pb.SplitReservation.$Properties | null | undefined,
+  wire: pb.SplitReservation | null | undefined,
 ): SplitReservation | undefined {
   if (!wire) return undefined;
   return {
-    key: Uint8Array.from(wire.key ?? []),
-    child: wire.child ?? 0,
-    rangeVersion: wire.rangeVersion ?? 0,
+    key: Uint8Array.from(wire.key),
+    child: wire.child,
+    rangeVersion: wire.rangeVersion,
   };
 }

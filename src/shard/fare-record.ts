@@ -31,33 +31,33 @@ export function faresOfLine(record: FareRecord, line: string): pb.LineFares {
 /** Applies a RecordFares command. Lines that are not registered are ignored, which bounds the size of the record. */
 export function changedFareRecord(
   held: FareRecord,
-  { report, forget }: pb.RecordFaresRequest.$Properties,
+  { report, forget }: pb.RecordFaresRequest,
   isRegistered: (line: string) => boolean,
 ): FareRecord {
-  const forgotten = new Set(forget ?? []);
+  const forgotten = new Set(forget);
   const withFares = new Set(
     [...held.withFares, ...(report?.withFares ?? [])].filter(
       (line) => isRegistered(line) && !forgotten.has(line),
     ),
   );
-  const othersAssumed = report == null ? held.othersAssumed : (report.othersAssumed ?? false);
-  const without = [...(report == null ? held.withoutFares : (report.withoutFares ?? [])), ...forgotten];
+  const othersAssumed = report == null ? held.othersAssumed : report.othersAssumed;
+  const without = [...(report == null ? held.withoutFares : report.withoutFares), ...forgotten];
   const withoutFares = new Set(
     without.filter((line) => othersAssumed && isRegistered(line) && !withFares.has(line)),
   );
   return { withFares, withoutFares, othersAssumed };
 }
 
-export const fareRecordToWire = (record: FareRecord): pb.FareReport.$Properties => ({
+export const fareRecordToWire = (record: FareRecord): pb.FareReport => ({
   withFares: [...record.withFares].sort(compareText),
   withoutFares: [...record.withoutFares].sort(compareText),
   othersAssumed: record.othersAssumed,
 });
 
-export const fareRecordFromWire = (wire: pb.FareReport.$Properties): FareRecord => ({
+export const fareRecordFromWire = (wire: pb.FareReport): FareRecord => ({
   withFares: new Set(wire.withFares),
   withoutFares: new Set(wire.withoutFares),
-  othersAssumed: wire.othersAssumed ?? false,
+  othersAssumed: wire.othersAssumed,
 });
 
 export const encodeFareRecord = (record: FareRecord): Uint8Array =>

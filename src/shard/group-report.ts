@@ -33,7 +33,7 @@ export interface LeaderReport {
   readonly direct: GroupRequest | undefined;
   readonly range: KeyRange;
   /** The group's most recent split. */
-  readonly born: pb.SplitBirth.$Properties | undefined;
+  readonly born: pb.SplitBirth | undefined;
   /** The key of a split that is waiting for group 0 to assign the child's id, if there is one. */
   readonly splitKey: Uint8Array | undefined;
 }
@@ -85,7 +85,7 @@ export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): 
  */
 export function afterReport(
   held: PlacedGroup,
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   view: Pick<PlacementView, 'node' | 'group' | 'size'>,
   nextGroup: GroupId,
 ): { readonly groups: readonly PlacedGroup[]; readonly nextGroup: GroupId } | undefined {
@@ -95,7 +95,7 @@ export function afterReport(
   const after = groupAfterReport(parent, report, node) ?? parent;
   const children = halves?.child === undefined ? [] : [halves.child];
   if (wantsChild(after, report) && view.size < GROUPS_MAX) {
-    const key = Uint8Array.from(report.splitKey ?? []);
+    const key = Uint8Array.from(report.splitKey);
     const split = { key, child: nextGroup, rangeVersion: after.epoch.rangeVersion };
     return { groups: [{ ...after, split }, ...children], nextGroup: nextGroup + 1 };
   }
@@ -108,7 +108,7 @@ export function afterReport(
  */
 function groupAfterReport(
   held: PlacedGroup,
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   node: (id: string) => unknown,
 ): PlacedGroup | undefined {
   const replicas = replicasFromWire(report.replicas);
@@ -124,17 +124,17 @@ function groupAfterReport(
   if (confVersion > held.epoch.confVersion) {
     const epoch = { ...held.epoch, confVersion };
     const { keptAckQuorum: _before, ...rest } = after;
-    const ackQuorum = report.ackQuorum ?? 0;
+    const ackQuorum = report.ackQuorum;
     after = { ...rest, ...keptAfter(held, report), epoch, replicas: inOrder(held, replicas), ackQuorum };
   }
-  const term = report.leaderTerm ?? 0;
-  if (term > held.leader.term) after = { ...after, leader: { replica: report.leaderReplicaId ?? 0, term } };
+  const term = report.leaderTerm;
+  if (term > held.leader.term) after = { ...after, leader: { replica: report.leaderReplicaId, term } };
   // Only a group without an intent takes an administrator's choices from its leader's report.
-  const choices = held.intent === undefined ? report : {};
-  const preferred = choices.preferredReplicaId ?? 0;
+  const choices = held.intent === undefined ? report : undefined;
+  const preferred = choices?.preferredReplicaId ?? 0;
   if (preferred !== 0 && term >= held.leader.term)
     after = { ...after, replicas: preferring(after.replicas, preferred) };
-  const wanted = choices.wantedReplicas ?? 0;
+  const wanted = choices?.wantedReplicas ?? 0;
   if (wanted !== 0 && wanted <= REPLICAS_MAX && wanted !== held.wantedReplicas && term >= held.leader.term)
     after = { ...after, wantedReplicas: wanted };
   return after === held || sameGroup(after, held) ? undefined : after;

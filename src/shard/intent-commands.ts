@@ -10,7 +10,7 @@
  */
 
 import { fail } from '../env/invariant.js';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { LEVEL_OF } from '../proto/versions.js';
 import type { GroupId } from '../raft/ids.js';
@@ -49,7 +49,7 @@ import { contradicts, FOR_ALL_PREFIX, laterForAll, withNumbersOf } from './reque
 /** Records a request and starts its operator, in place of the group's running one. */
 export function changeGroup(
   state: PlacementState,
-  wire: pb.GroupRequest.$Properties,
+  wire: pb.GroupRequest,
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
   const request = { ...requestFromWire(wire), direct: false };
@@ -85,10 +85,7 @@ const isValid = ({ id, caller, text, steps, wanted, before }: GroupRequest): boo
   [wanted, before].every(({ voters, ackQuorum }) => voters >= 1 && ackQuorum >= 1);
 
 /** Whether a report would create the group's intent, or has a request to adopt. */
-export function reportChangesIntent(
-  held: PlacedGroup,
-  { migrate, direct }: pb.GroupReport.$Properties,
-): boolean {
+export function reportChangesIntent(held: PlacedGroup, { migrate, direct }: pb.GroupReport): boolean {
   if (direct == null) return migrate === true && held.intent === undefined;
   const request = requestFromWire(direct);
   return isValid(request) && isUnadopted(request, held.intent);
@@ -110,11 +107,11 @@ export interface ReportEffect {
  */
 export function adoptFromReport(
   state: PlacementState,
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   effect: ReportEffect | undefined,
   timeMs: number,
 ): void {
-  const id = report.group ?? 0;
+  const id = report.group;
   const held = state.view.group(id);
   if (held === undefined || !reportChangesIntent(held, report)) return;
   if (report.direct == null) {
@@ -249,7 +246,7 @@ export function forbidLowering(state: PlacementState, id: GroupId, timeMs: numbe
  * Whether the report has a direct request to adopt, after which the group's ack quorum may have been raised. A recovered group 0
  * may adopt a request for the second time, without knowing the requests that followed it.
  */
-export function mayPredateRaise(group: PlacedGroup | undefined, report: pb.GroupReport.$Properties): boolean {
+export function mayPredateRaise(group: PlacedGroup | undefined, report: pb.GroupReport): boolean {
   if (group === undefined || report.direct == null || !reportChangesIntent(group, report)) return false;
   const { epoch, wanted } = requestFromWire(report.direct);
   return group.epoch.confVersion > epoch.confVersion && group.ackQuorum > wanted.ackQuorum;
@@ -258,7 +255,7 @@ export function mayPredateRaise(group: PlacedGroup | undefined, report: pb.Group
 /** Validates a SetReplication command and computes its effect, without changing anything. */
 export function planReplication(
   { head, view }: PlacementState,
-  asked: pb.SetReplicationRequest.$Properties,
+  asked: pb.SetReplicationRequest,
 ): ReplicationPlan | PlacementRefusal {
   const replicas = asked.replicas || head.defaultReplicas;
   const ackQuorum = asked.ackQuorum || majorityOf(replicas);
@@ -302,7 +299,7 @@ export function planReplication(
 
 export function setReplication(
   state: PlacementState,
-  asked: pb.SetReplicationRequest.$Properties,
+  asked: pb.SetReplicationRequest,
   { timeMs, caller, format }: EntryEnvelope & Pick<pb.PlacementEntry, 'format'>,
 ): PlacementAnswer {
   const plan = planReplication(state, asked);
@@ -327,7 +324,7 @@ export function setReplication(
       const allowsLowering = rulesOf(format).allowsLowering && group !== PLACEMENT_GROUP;
       const wanted = { ...(planned ?? before), ...(allowsLowering && { mayLower: true }) };
       const request = {
-        ...requestFromWire({}),
+        ...requestFromWire(new pb.GroupRequest()),
         id: `${FOR_ALL_PREFIX}${revision}`,
         group,
         caller,

@@ -125,19 +125,19 @@ export const sameWanted = (a: WantedState, b: WantedState): boolean =>
 
 // --- the wire form ---
 
-const wantedToWire = (wanted: WantedState): pb.WantedState.$Properties => ({
+const wantedToWire = (wanted: WantedState): pb.WantedState => ({
   ...wanted,
   learners: [...wanted.learners],
 });
 
-const wantedFromWire = (wire: pb.WantedState.$Properties | null | undefined): WantedState => ({
+const wantedFromWire = (wire: pb.WantedState | null | undefined): WantedState => ({
   voters: wire?.voters ?? 0,
   ackQuorum: wire?.ackQuorum ?? 0,
   learners: [...(wire?.learners ?? [])],
   mayLower: wire?.mayLower ?? false,
 });
 
-export const requestToWire = (request: GroupRequest): pb.GroupRequest.$Properties => ({
+export const requestToWire = (request: GroupRequest): pb.GroupRequest => ({
   ...request,
   kind: REQUEST_KINDS.indexOf(request.kind),
   steps: request.steps.map(stepToWire),
@@ -148,35 +148,35 @@ export const requestToWire = (request: GroupRequest): pb.GroupRequest.$Propertie
   earlier: request.earlier.map(requestToWire),
 });
 
-export const requestFromWire = (wire: pb.GroupRequest.$Properties): GroupRequest => ({
-  id: wire.id ?? '',
-  group: wire.group ?? 0,
-  caller: wire.caller ?? '',
-  text: wire.text ?? '',
-  kind: REQUEST_KINDS[wire.kind ?? 0] ?? 'other',
-  steps: (wire.steps ?? []).flatMap((step) => stepFromWire(step) ?? []),
+export const requestFromWire = (wire: pb.GroupRequest): GroupRequest => ({
+  id: wire.id,
+  group: wire.group,
+  caller: wire.caller,
+  text: wire.text,
+  kind: REQUEST_KINDS[wire.kind] ?? 'other',
+  steps: wire.steps.flatMap((step) => stepFromWire(step) ?? []),
   wanted: wantedFromWire(wire.wanted),
   before: wantedFromWire(wire.before),
-  intentVersion: wire.intentVersion ?? 0,
+  intentVersion: wire.intentVersion,
   epoch: { confVersion: wire.epoch?.confVersion ?? 0, rangeVersion: wire.epoch?.rangeVersion ?? 0 },
-  direct: wire.direct ?? false,
-  operatorId: wire.operatorId ?? 0,
-  result: OPERATOR_RESULTS[wire.result ?? 0] ?? 'failed',
-  message: wire.message ?? '',
-  timeMs: wire.timeMs ?? 0,
-  earlier: (wire.earlier ?? []).map(requestFromWire),
+  direct: wire.direct,
+  operatorId: wire.operatorId,
+  result: OPERATOR_RESULTS[wire.result] ?? 'failed',
+  message: wire.message,
+  timeMs: wire.timeMs,
+  earlier: wire.earlier.map(requestFromWire),
 });
 
-export const intentToWire = (intent: GroupIntent): pb.GroupIntent.$Properties => ({
+export const intentToWire = (intent: GroupIntent): pb.GroupIntent => ({
   ...intent,
   wanted: wantedToWire(intent.wanted),
   requests: intent.requests.map(requestToWire),
 });
 
-export const intentFromWire = (wire: pb.GroupIntent.$Properties): GroupIntent => ({
+export const intentFromWire = (wire: pb.GroupIntent): GroupIntent => ({
   wanted: wantedFromWire(wire.wanted),
-  version: wire.version ?? 0,
-  requests: (wire.requests ?? []).map(requestFromWire),
-  pinnedUntilMs: wire.pinnedUntilMs ?? 0,
-  adoptedConfVersion: wire.adoptedConfVersion ?? 0,
+  version: wire.version,
+  requests: wire.requests.map(requestFromWire),
+  pinnedUntilMs: wire.pinnedUntilMs,
+  adoptedConfVersion: wire.adoptedConfVersion,
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { replicaId } from '../raft/ids.js';
 import { FIRST_LINE_GROUP, groupFromWire, groupToWire, type PlacedGroup } from './descriptor.js';
 import { ackQuorumToKeep } from './kept-ack-quorum.js';
@@ -20,18 +20,23 @@ const report = (
   recoveryEpoch: number,
   nodes: readonly string[],
   ackQuorum: number,
-): pb.GroupReport.$Properties => ({
-  group: GROUP,
-  epoch: { confVersion, rangeVersion: 1 },
-  replicas: nodes.map((nodeId, at) => ({ replicaId: replicaId(recoveryEpoch, at + 1), nodeId })),
-  ackQuorum,
-  leaderReplicaId: replicaId(recoveryEpoch, 1),
-  leaderTerm: 3 + confVersion,
-});
+): pb.GroupReport =>
+  new pb.GroupReport({
+    group: GROUP,
+    epoch: { confVersion, rangeVersion: 1 },
+    replicas: nodes.map((nodeId, at) => ({ replicaId: replicaId(recoveryEpoch, at + 1), nodeId })),
+    ackQuorum,
+    leaderReplicaId: replicaId(recoveryEpoch, 1),
+    leaderTerm: 3 + confVersion,
+  });
 
 /** As group 0's leader does. */
 function tell(machine: PlacementMachine, said: pb.GroupReport.$Properties): void {
-  const keptAckQuorum = ackQuorumToKeep(machine.view.group(GROUP), said, machine.defaultAckQuorum);
+  const keptAckQuorum = ackQuorumToKeep(
+    machine.view.group(GROUP),
+    new pb.GroupReport(said),
+    machine.defaultAckQuorum,
+  );
   const reports = [keptAckQuorum > 0 ? { ...said, keptAckQuorum } : said];
   apply(machine, { reportGroups: { reports } });
 }
@@ -42,7 +47,7 @@ describe('the ack quorum of a group that was recovered from lost quorum', () => 
     expect(held(machine)).toMatchObject({ ackQuorum: 2 });
     tell(machine, report(5, 1, ['n2'], 1));
     expect(held(machine)).toMatchObject({ ackQuorum: 1, keptAckQuorum: 2 });
-    expect(groupFromWire(groupToWire(held(machine)))).toEqual(held(machine));
+    expect(groupFromWire(new pb.GroupDescriptor(groupToWire(held(machine))))).toEqual(held(machine));
     tell(machine, report(6, 1, ['n2', 'n3'], 1));
     expect(held(machine).keptAckQuorum).toBe(2);
     tell(machine, report(7, 1, ['n2', 'n3'], 2));
@@ -71,7 +76,9 @@ describe('the ack quorum of a group that was recovered from lost quorum', () => 
     expect(held(machine).keptAckQuorum).toBeUndefined();
     expect(ackQuorumToKeep(undefined, report(5, 0, ['n1'], 1), 2)).toBe(0);
     expect(ackQuorumToKeep(undefined, report(5, 1, ['n1'], 1), 2)).toBe(2);
-    expect(ackQuorumToKeep(undefined, { ...report(5, 1, ['n1'], 1), group: 0 }, 2)).toBe(0);
-    expect(ackQuorumToKeep(undefined, { ...report(5, 1, [], 1) }, 2)).toBe(0);
+    expect(ackQuorumToKeep(undefined, new pb.GroupReport({ ...report(5, 1, ['n1'], 1), group: 0 }), 2)).toBe(
+      0,
+    );
+    expect(ackQuorumToKeep(undefined, new pb.GroupReport({ ...report(5, 1, [], 1) }), 2)).toBe(0);
   });
 });

@@ -20,16 +20,16 @@ import type { PlacedGroup } from './descriptor.js';
  */
 export function ackQuorumToKeep(
   held: PlacedGroup | undefined,
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   defaultAckQuorum: number,
 ): number {
   if (held?.intent !== undefined) return 0;
-  if ((report.group ?? 0) === PLACEMENT_GROUP) return 0; // group 0 always uses a majority of its voters
-  const begun = Math.min(...(report.replicas ?? []).map(({ replicaId }) => recoveryEpochOf(replicaId ?? 0)));
+  if (report.group === PLACEMENT_GROUP) return 0; // group 0 always uses a majority of its voters
+  const begun = Math.min(...report.replicas.map(({ replicaId }) => recoveryEpochOf(replicaId)));
   const before = Math.max(0, ...(held?.replicas ?? []).map(({ replica }) => recoveryEpochOf(replica)));
   if (!Number.isFinite(begun) || begun <= before) return 0;
   const had = held === undefined ? defaultAckQuorum : Math.max(held.ackQuorum, held.keptAckQuorum ?? 0);
-  return had > (report.ackQuorum ?? 0) ? had : 0;
+  return had > report.ackQuorum ? had : 0;
 }
 
 /**
@@ -38,10 +38,10 @@ export function ackQuorumToKeep(
  */
 export function keptAfter(
   { ackQuorum, keptAckQuorum = 0, intent }: PlacedGroup,
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
 ): Pick<PlacedGroup, 'keptAckQuorum'> {
-  const now = report.ackQuorum ?? 0;
-  const said = report.keptAckQuorum ?? 0;
+  const now = report.ackQuorum;
+  const said = report.keptAckQuorum;
   const kept = said > 0 ? said : now === ackQuorum ? keptAckQuorum : 0;
   return kept > now && intent === undefined ? { keptAckQuorum: kept } : {};
 }

@@ -1,6 +1,6 @@
 /** Machines that come back: with another disk at the addresses they had, or with their disk at other addresses. */
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { marksOf } from './driver/node-marks.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { DEFAULT_SETTINGS } from './placement-settings.js';
@@ -75,7 +75,9 @@ describe('a machine that comes back with an empty disk', () => {
 
 describe('a node with new addresses', () => {
   const marks = (machine: PlacementMachine, report: pb.NodeReport.$Properties) => {
-    const latestReports = { node: (id: string) => (id === 'n2' ? { report, atMs: 0 } : undefined) };
+    const latestReports = {
+      node: (id: string) => (id === 'n2' ? { report: new pb.NodeReport(report), atMs: 0 } : undefined),
+    };
     const times = { nowMs: 0, sinceMs: 0, wallMs: ENVELOPE.timeMs };
     return marksOf(machine.view.nodes(), latestReports, DEFAULT_SETTINGS, times);
   };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { PlacementView } from './placement-view.js';
 import {
@@ -227,11 +227,11 @@ describe('labels and marks', () => {
   it('reach nodes that pull deltas', () => {
     const machine = bootstrapped();
     const follower = new PlacementView();
-    follower.applyDelta(machine.view.delta(0));
+    follower.applyDelta(new pb.PlacementDelta(machine.view.delta(0)));
     apply(machine, { setNodeLabels: { nodeId: 'n2', labels: { rack: 'r1', zone: 'z' }, remove: ['gone'] } });
     apply(machine, { markNodes: { marks: [{ nodeId: 'n3', health: 2 }] } }, ENVELOPE.timeMs + 5);
     setState(machine, 'n4', DRAINING ?? 0);
-    follower.applyDelta(machine.view.delta(follower.revision));
+    follower.applyDelta(new pb.PlacementDelta(machine.view.delta(follower.revision)));
     expect(follower.nodes()).toEqual(machine.view.nodes());
     expect(follower.node('n2')?.labels).toEqual(
       new Map([

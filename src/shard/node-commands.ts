@@ -7,7 +7,7 @@
  */
 
 import { compareText } from '../env/sorted.js';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { NODE_HEALTHS, NODE_STATES, type NodeState } from '../proto/placement-names.js';
 import { LEVEL_OF } from '../proto/versions.js';
@@ -34,18 +34,18 @@ export interface EntryEnvelope {
 
 export function joinNode(
   state: PlacementState,
-  asked: pb.JoinNode.$Properties,
+  asked: pb.JoinNode,
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
   const { head, view } = state;
   if (!state.bootstrapped)
     return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
-  if ((asked.clusterId ?? '') !== head.clusterId)
+  if (asked.clusterId !== head.clusterId)
     return refuse(
       'WRONG_CLUSTER',
-      `this is cluster ${head.clusterId}, not ${asked.clusterId ?? ''}: a node cannot move between clusters, so join with an empty data directory`,
+      `this is cluster ${head.clusterId}, not ${asked.clusterId}: a node cannot move between clusters, so join with an empty data directory`,
     );
-  const wire = asked.node ?? {};
+  const wire = asked.node ?? new pb.NodeDescriptor();
   const refusal = checkJoin(wire) ?? checkJoinLevel(head.level, wire);
   if (refusal !== undefined) return refusal;
   const fresh = nodeFromWire(wire);
@@ -112,15 +112,12 @@ function checkAddresses(
 const becameUnresponsive = ({ health, healthSinceMs, stateSinceMs }: PlacedNode): boolean =>
   health === 'down' || (health === 'disconnected' && healthSinceMs !== stateSinceMs);
 
-export function setNodeLabels(
-  state: PlacementState,
-  asked: pb.SetNodeLabelsRequest.$Properties,
-): PlacementAnswer {
-  const held = member(state, asked.nodeId ?? '');
+export function setNodeLabels(state: PlacementState, asked: pb.SetNodeLabelsRequest): PlacementAnswer {
+  const held = member(state, asked.nodeId);
   if ('kind' in held) return held;
   const labels = new Map(held.labels);
-  for (const key of asked.remove ?? []) labels.delete(key);
-  for (const [key, value] of Object.entries(asked.labels ?? {})) labels.set(key, value);
+  for (const key of asked.remove) labels.delete(key);
+  for (const [key, value] of Object.entries(asked.labels)) labels.set(key, value);
   const refusal = checkLabels(held.node, [...labels]);
   if (refusal !== undefined) return refusal;
   const sorted = new Map([...labels].sort((a, b) => compareText(a[0], b[0])));
@@ -140,19 +137,19 @@ const ALLOWED_FROM: Readonly<Record<NodeState, readonly NodeState[]>> = {
 /** Validates a `setNodeState` command without changing anything. */
 export function checkNodeState(
   state: PlacementState,
-  asked: pb.SetNodeState.$Properties,
+  asked: pb.SetNodeState,
 ):
   | PlacementRefusal
   | { readonly kind: 'fits'; readonly held: PlacedNode; readonly wanted: Exclude<NodeState, 'removed'> } {
-  const held = member(state, asked.nodeId ?? '');
+  const held = member(state, asked.nodeId);
   if ('kind' in held) return held;
-  const wanted = NODE_STATES[asked.state ?? 0];
+  const wanted = NODE_STATES[asked.state];
   if (wanted === undefined || wanted === 'removed')
     return refuse(
       'INVALID_REQUEST',
       'the requested node state is not valid: to remove a node, decommission it',
     );
-  const from = (asked.from ?? []).flatMap((wire) => NODE_STATES[wire] ?? []);
+  const from = asked.from.flatMap((wire) => NODE_STATES[wire] ?? []);
   if (held.state === wanted) return { kind: 'fits', held, wanted };
   if (held.lost)
     return refuse(
@@ -168,7 +165,7 @@ export function checkNodeState(
 
 export function setNodeState(
   state: PlacementState,
-  asked: pb.SetNodeState.$Properties,
+  asked: pb.SetNodeState,
   { timeMs, caller }: EntryEnvelope,
 ): PlacementAnswer {
   const checked = checkNodeState(state, asked);
@@ -196,7 +193,7 @@ export function setNodeState(
     kind: wanted === 'draining' ? 'node-drain' : 'node-decommission',
     steps: [],
     doing: '',
-    reason: asked.reason ?? '',
+    reason: asked.reason,
     caller,
     startedMs: timeMs,
     deadlineMs: 0,
@@ -260,11 +257,11 @@ function checkEnough(
 
 export function removeNode(
   state: PlacementState,
-  asked: pb.RemoveNode.$Properties,
+  asked: pb.RemoveNode,
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
   const { view, operators } = state;
-  const node = asked.nodeId ?? '';
+  const node = asked.nodeId;
   const before = view.node(node);
   if (before?.state === 'removed') return unchanged(state, before);
   const held = member(state, node);
@@ -295,13 +292,13 @@ export function removeNode(
  */
 export function markNodes(
   state: PlacementState,
-  asked: pb.MarkNodes.$Properties,
+  asked: pb.MarkNodes,
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
   const updated: PlacedNode[] = [];
-  for (const mark of asked.marks ?? []) {
-    const held = state.view.node(mark.nodeId ?? '');
-    const health = NODE_HEALTHS[mark.health ?? 0];
+  for (const mark of asked.marks) {
+    const held = state.view.node(mark.nodeId);
+    const health = NODE_HEALTHS[mark.health];
     if (held === undefined || held.state === 'removed' || health === undefined) continue;
     const version = keptVersion(mark.version) || held.version;
     const peerAddress = addressOf(mark.peerAddress) || held.peerAddress;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { runKey } from '../proto/keys.js';
 import { OPERATOR_KINDS, type OperatorKind, salesToWire } from '../proto/placement-names.js';
 import { LEVEL_OF } from '../proto/versions.js';
@@ -275,12 +275,12 @@ describe('settings', () => {
     const store = new MemoryBucket();
     const machine = bootstrapped(store);
     const follower = new PlacementView();
-    follower.applyDelta(machine.view.delta(0));
+    follower.applyDelta(new pb.PlacementDelta(machine.view.delta(0)));
     settings(machine, { arrivingMax: 9, sales: salesToWire('open') });
     expect(machine.revision).toBe(follower.revision);
     expect(settingsToRow(machine.settings).sales).toBe(0);
     settings(machine, { sales: salesToWire('paid') });
-    follower.applyDelta(machine.view.delta(follower.revision));
+    follower.applyDelta(new pb.PlacementDelta(machine.view.delta(follower.revision)));
     expect([follower.sales, machine.cluster('n1').sales]).toEqual(['paid', salesToWire('paid')]);
     expect(settings(machine, { sales: 9 as never })).toMatchObject({ reason: 'INVALID_REQUEST' });
     machine.flush();

@@ -7,7 +7,7 @@
  * the digests of their rows.
  */
 
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';
 import { describeStep, type OperatorStep, stepFromWire } from '../proto/operator-steps.js';
 import {
@@ -33,10 +33,10 @@ export const TEXT_BYTES_MAX = 1_024;
 
 export function setSettings(
   state: PlacementState,
-  asked: pb.SetSettingsRequest.$Properties,
+  asked: pb.SetSettingsRequest,
   envelope: EntryEnvelope,
 ): PlacementAnswer {
-  const settings = changedSettings(state.settings, asked.settings ?? {}, envelope);
+  const settings = changedSettings(state.settings, asked.settings ?? new pb.PlacementSettings(), envelope);
   if ('kind' in settings) return settings;
   const { sales, backup, trustedAgencies } = state.settings;
   const refusal = settings.sales === sales ? undefined : checkSalesMode(state, envelope.timeMs);
@@ -49,10 +49,10 @@ export function setSettings(
 
 export function startOperators(
   state: PlacementState,
-  asked: pb.StartOperators.$Properties,
+  asked: pb.StartOperators,
   envelope: EntryEnvelope,
 ): PlacementAnswer {
-  const plans = asked.plans ?? [];
+  const plans = asked.plans;
   if (plans.length > PLANS_PER_ENTRY_MAX)
     return refuse('INVALID_REQUEST', `${plans.length} plans in one entry, at most ${PLANS_PER_ENTRY_MAX}`);
   return { kind: 'started', results: plans.map((plan) => start(state, plan, envelope)) };
@@ -60,14 +60,14 @@ export function startOperators(
 
 function start(
   state: PlacementState,
-  plan: pb.OperatorPlan.$Properties,
+  plan: pb.OperatorPlan,
   { timeMs, caller }: EntryEnvelope,
 ): PlacedOperator | PlacementRefusal {
-  const group = state.view.group(plan.group ?? 0);
+  const group = state.view.group(plan.group);
   if (group === undefined)
-    return refuse('GROUP_NOT_FOUND', `there is no group ${plan.group ?? 0}: railkv group list shows them`);
-  const kind = OPERATOR_KINDS[plan.kind ?? 0];
-  const known = (plan.steps ?? []).map(stepFromWire);
+    return refuse('GROUP_NOT_FOUND', `there is no group ${plan.group}: railkv group list shows them`);
+  const kind = OPERATOR_KINDS[plan.kind];
+  const known = plan.steps.map(stepFromWire);
   const steps = known.filter((step) => step !== undefined);
   if (kind === undefined || kind === 'unspecified' || kind === 'admin' || kind.startsWith('node-'))
     return refuse(
@@ -79,7 +79,7 @@ function start(
       'INVALID_REQUEST',
       `an operator must have 1 to ${STEPS_MAX} steps, all known to this version`,
     );
-  if (!isText(plan.reason ?? '', TEXT_BYTES_MAX) || (plan.deadlineMs ?? 0) <= timeMs)
+  if (!isText(plan.reason, TEXT_BYTES_MAX) || plan.deadlineMs <= timeMs)
     return refuse(
       'INVALID_REQUEST',
       'an operator needs a short, printable reason and a deadline in the future',
@@ -90,7 +90,7 @@ function start(
     checkSplit(state, group, steps);
   if (refusal !== undefined) return refusal;
   const { confVersion } = group.epoch;
-  const checked = { kind, steps, confVersion, reason: plan.reason ?? '', deadlineMs: plan.deadlineMs ?? 0 };
+  const checked = { kind, steps, confVersion, reason: plan.reason, deadlineMs: plan.deadlineMs };
   return beginOperator(state, group, checked, { timeMs, caller });
 }
 
@@ -120,12 +120,12 @@ export function beginOperator(
 function checkConflicts(
   state: PlacementState,
   group: PlacedGroup,
-  plan: pb.OperatorPlan.$Properties,
+  plan: pb.OperatorPlan,
   kind: OperatorKind,
   steps: readonly OperatorStep[],
 ): PlacementRefusal | undefined {
   const { maintenance } = state.settings;
-  const confVersion = plan.confVersion ?? 0;
+  const confVersion = plan.confVersion;
   if (confVersion !== 0 && confVersion !== group.epoch.confVersion)
     return refuse(
       'CHANGE_PENDING',
@@ -208,14 +208,14 @@ export function prefer(state: PlacementState, id: number, step: OperatorStep): v
 
 export function updateOperators(
   state: PlacementState,
-  asked: pb.UpdateOperators.$Properties,
+  asked: pb.UpdateOperators,
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
-  for (const update of asked.updates ?? []) {
-    const [doing, waitsFor] = [update.doing ?? '', update.waitsFor ?? ''];
+  for (const update of asked.updates) {
+    const [doing, waitsFor] = [update.doing, update.waitsFor];
     if (!isText(doing, TEXT_BYTES_MAX) || !isText(waitsFor, TEXT_BYTES_MAX)) continue;
-    const progress = { step: update.step ?? 0, doing, waitsFor };
-    const operator = state.operators.update(update.operatorId ?? 0, progress, timeMs);
+    const progress = { step: update.step, doing, waitsFor };
+    const operator = state.operators.update(update.operatorId, progress, timeMs);
     const step = operator?.steps[operator.step];
     if (operator !== undefined && step !== undefined) prefer(state, operator.group, step);
   }
@@ -224,20 +224,20 @@ export function updateOperators(
 
 export function endOperators(
   state: PlacementState,
-  asked: pb.EndOperators.$Properties,
+  asked: pb.EndOperators,
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
-  return { kind: 'ended', results: (asked.ends ?? []).map((end) => endOne(state, end, timeMs)) };
+  return { kind: 'ended', results: asked.ends.map((end) => endOne(state, end, timeMs)) };
 }
 
 function endOne(
   state: PlacementState,
-  end: pb.OperatorEnd.$Properties,
+  end: pb.OperatorEnd,
   timeMs: number,
 ): EndedOperator | PlacementRefusal {
-  const id = end.operatorId ?? 0;
+  const id = end.operatorId;
   const held = state.operators.get(id);
-  const result = OPERATOR_RESULTS[end.result ?? 0];
+  const result = OPERATOR_RESULTS[end.result];
   if (held === undefined)
     return refuse(
       'OPERATOR_NOT_FOUND',
@@ -250,7 +250,7 @@ function endOne(
         ? `operator ${id} drains node ${held.node}: railkv node undrain ${held.node} ends it`
         : `operator ${id} decommissions node ${held.node}: railkv node recommission ${held.node} ends it`,
     );
-  const message = end.message ?? '';
+  const message = end.message;
   if (result === undefined || result === 'running' || !isText(message, TEXT_BYTES_MAX))
     return refuse(
       'INVALID_REQUEST',

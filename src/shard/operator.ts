@@ -106,11 +106,11 @@ function named(step: OperatorStep): string[] {
   }
 }
 
-export function planToWire(plan: Plan): pb.OperatorPlan.$Properties {
+export function planToWire(plan: Plan): pb.OperatorPlan {
   return { ...plan, kind: OPERATOR_KINDS.indexOf(plan.kind), steps: plan.steps.map(stepToWire) };
 }
 
-export function operatorToWire(operator: PlacedOperator): pb.Operator.$Properties {
+export function operatorToWire(operator: PlacedOperator): pb.Operator {
   const { id, node, kind, steps, result, ...rest } = operator;
   return {
     ...rest,

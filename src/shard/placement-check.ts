@@ -43,11 +43,11 @@ export function refuse(reason: Reason, message: string): PlacementRefusal {
 
 const invalid = (message: string): PlacementRefusal => refuse('INVALID_REQUEST', message);
 
-export function checkBootstrap(asked: pb.BootstrapCluster.$Properties): PlacementRefusal | undefined {
-  const nodes = asked.nodes ?? [];
-  const replicas = asked.defaultReplicas ?? 0;
-  const ackQuorum = asked.defaultAckQuorum ?? 0;
-  if (!isIdentifier(asked.clusterId ?? '')) return invalid('the cluster id is empty or not printable');
+export function checkBootstrap(asked: pb.BootstrapCluster): PlacementRefusal | undefined {
+  const nodes = asked.nodes;
+  const replicas = asked.defaultReplicas;
+  const ackQuorum = asked.defaultAckQuorum;
+  if (!isIdentifier(asked.clusterId)) return invalid('the cluster id is empty or not printable');
   const untrusted = trustedAgenciesProblem(asked.trustedAgencies?.names ?? []);
   if (untrusted !== undefined) return invalid(untrusted);
   if (nodes.length < 1 || nodes.length > NODES_MAX)
@@ -69,12 +69,12 @@ export function checkBootstrap(asked: pb.BootstrapCluster.$Properties): Placemen
   return undefined;
 }
 
-function checkNode(node: pb.NodeDescriptor.$Properties): PlacementRefusal | undefined {
-  if (!isIdentifier(node.nodeId ?? '')) return invalid('a node id is empty or not printable');
-  const addresses = [node.peerAddress ?? '', node.clientAddress ?? ''];
+function checkNode(node: pb.NodeDescriptor): PlacementRefusal | undefined {
+  if (!isIdentifier(node.nodeId)) return invalid('a node id is empty or not printable');
+  const addresses = [node.peerAddress, node.clientAddress];
   if (!addresses.every((text) => isText(text, ADDRESS_BYTES_MAX)))
     return invalid(`node ${node.nodeId} has an address that is too long or not text`);
-  return checkLabels(node.nodeId ?? '', Object.entries(node.labels ?? {}));
+  return checkLabels(node.nodeId, Object.entries(node.labels));
 }
 
 export function checkLabels(
@@ -93,40 +93,38 @@ export function checkLabels(
 }
 
 /** Validates the descriptor of a node that asks to join. */
-export function checkJoin(node: pb.NodeDescriptor.$Properties): PlacementRefusal | undefined {
+export function checkJoin(node: pb.NodeDescriptor): PlacementRefusal | undefined {
   const wrong = checkNode(node);
   if (wrong !== undefined) return wrong;
-  const [peer, client] = [node.peerAddress ?? '', node.clientAddress ?? ''];
+  const [peer, client] = [node.peerAddress, node.clientAddress];
   if (peer === '' || client === '' || peer === client)
     return invalid(`node ${node.nodeId} needs two addresses, one for its peers and one for clients`);
-  if (!isIdentifier(node.joinId ?? '') || !isText(node.version ?? '', NAME_BYTES_MAX))
+  if (!isIdentifier(node.joinId) || !isText(node.version, NAME_BYTES_MAX))
     return invalid(
       `node ${node.nodeId} sent an invalid join id or version: it must choose a join id and keep it until it has joined`,
     );
   return undefined;
 }
 
-export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): PlacementRefusal | undefined {
-  const lines = asked.lines ?? [];
+export function checkRegisterLines(asked: pb.RegisterLinesRequest): PlacementRefusal | undefined {
+  const lines = asked.lines;
   if (lines.length > LINES_PER_REQUEST_MAX)
     return invalid(`${lines.length} lines in one request, at most ${LINES_PER_REQUEST_MAX}: send several`);
-  if ((asked.linesPerGroup ?? 0) > LINES_PER_GROUP_MAX)
+  if (asked.linesPerGroup > LINES_PER_GROUP_MAX)
     return invalid(`lines_per_group is ${asked.linesPerGroup}: use 1 to ${LINES_PER_GROUP_MAX}`);
   for (const [at, line] of lines.entries()) {
-    if (!isIdentifier(line.line ?? ''))
+    if (!isIdentifier(line.line))
       return invalid(
         `line ${at + 1} of the request has an invalid id: use 1 to ${COMPONENT_BYTES_MAX} bytes of printable text`,
       );
-    if (!isText(line.name ?? '', NAME_BYTES_MAX))
+    if (!isText(line.name, NAME_BYTES_MAX))
       return invalid(`the name of line ${line.line} is too long or not printable`);
-    const stations = line.stations ?? [];
+    const stations = line.stations;
     if (stations.length > STATIONS_PER_LINE_MAX)
       return invalid(`line ${line.line} has ${stations.length} stations, at most ${STATIONS_PER_LINE_MAX}`);
     for (const station of stations) {
-      if (!isIdentifier(station.code ?? '') || !isText(station.name ?? '', NAME_BYTES_MAX))
-        return invalid(
-          `line ${line.line} has a station whose code or name is invalid: "${station.code ?? ''}"`,
-        );
+      if (!isIdentifier(station.code) || !isText(station.name, NAME_BYTES_MAX))
+        return invalid(`line ${line.line} has a station whose code or name is invalid: "${station.code}"`);
       const {
         also = [],
         city,

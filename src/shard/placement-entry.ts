@@ -18,12 +18,10 @@ export const rulesOf = versions.byFormat(versions.PLACEMENT_FORMAT, (format) =>
 );
 
 /** Removes the fields of stations that only responses have. */
-export function storedRegistration(
-  request: pb.RegisterLinesRequest.$Properties,
-): pb.RegisterLinesRequest.$Properties {
-  const lines = (request.lines ?? []).map((line) => ({
+export function storedRegistration(request: pb.RegisterLinesRequest): pb.RegisterLinesRequest.$Properties {
+  const lines = request.lines.map((line) => ({
     ...line,
-    stations: (line.stations ?? []).map(({ sharedNames, formerLines, closed, ...stored }) => stored),
+    stations: line.stations.map(({ sharedNames, formerLines, closed, ...stored }) => stored),
   }));
   return { ...request, lines };
 }

@@ -92,7 +92,9 @@ describe('registering lines', () => {
   it('enters stations, so that a station finds every line', () => {
     const machine = bootstrapped();
     apply(machine, { registerLines: { lines: [line('a', 'X', 'Y'), line('b', 'Y')] } });
-    const found = machine.findStations({ stations: ['Y', 'Station X', 'Station Z'] });
+    const found = machine.findStations(
+      new pb.FindStationsRequest({ stations: ['Y', 'Station X', 'Station Z'] }),
+    );
     expect(found.stations).toMatchObject([
       { asked: 'Y', station: { code: 'Y' }, lines: ['a', 'b'] },
       { asked: 'Station X', station: { code: 'X' }, lines: ['a'] },
@@ -114,7 +116,9 @@ describe('registering lines', () => {
     machine.flush();
     const again = machineOn(bucket);
     again.adopt(PLACEMENT_BUCKET, bucket.rows);
-    expect(again.findStations({ stations: ['munich'] }).stations).toMatchObject([{ station: { code: 'M' } }]);
+    expect(again.findStations(new pb.FindStationsRequest({ stations: ['munich'] })).stations).toMatchObject([
+      { station: { code: 'M' } },
+    ]);
   });
 
   it('keeps the date until which a line serves a station over a restart', () => {
@@ -148,7 +152,9 @@ describe('registering lines', () => {
     machine.flush();
     const again = machineOn(bucket);
     again.adopt(PLACEMENT_BUCKET, bucket.rows);
-    expect(again.findStations({ stations: ['muenchen'], wider: true }).stations).toMatchObject([{ station }]);
+    expect(
+      again.findStations(new pb.FindStationsRequest({ stations: ['muenchen'], wider: true })).stations,
+    ).toMatchObject([{ station }]);
   });
 
   it('keeps translations over a restart', () => {
@@ -171,7 +177,9 @@ describe('registering lines', () => {
     machine.flush();
     const again = machineOn(bucket);
     again.adopt(PLACEMENT_BUCKET, bucket.rows);
-    expect(again.findStations({ stations: ['K'] }).stations?.[0]?.station).toEqual(station);
+    expect(
+      again.findStations(new pb.FindStationsRequest({ stations: ['K'] })).stations?.[0]?.station,
+    ).toEqual(station);
   });
 
   it.each([
@@ -194,7 +202,9 @@ describe('registering lines', () => {
     });
     const more = apply(machine, { registerLines: { lines: [line('a', 'X', 'Z')] } });
     expect(more).toMatchObject({ response: { created: 0, revision: 3 } });
-    expect(machine.findStations({ stations: ['Z'] }).stations).toMatchObject([{ lines: ['a'] }]);
+    expect(machine.findStations(new pb.FindStationsRequest({ stations: ['Z'] })).stations).toMatchObject([
+      { lines: ['a'] },
+    ]);
   });
 
   it('answers in the order asked, a line named twice included', () => {
@@ -231,19 +241,21 @@ describe('routes', () => {
   it('come in key order, each once, by line and by key, and leave out what no range holds', () => {
     const machine = bootstrapped();
     apply(machine, { registerLines: { lines: [line('b'), line('a')] } });
-    const asked = {
+    const asked = new pb.GetRoutesRequest({
       lines: ['b', 'a', 'unknown'],
       keys: [plainKey('k'), runKey('a', 'G1', '2026-12-01'), lineKey('nope')],
-    };
+    });
     const { routes } = machine.view.routes(asked, (group) => (group === 2 ? 7 : 0));
     expect(routes?.map((route) => [route.group, route.leaderReplicaId])).toEqual([
       [3, 0],
       [2, 7],
       [1, 0],
     ]);
-    expect(machine.view.routes({ all: true }, () => 0).routes?.map((route) => route.group)).toEqual([
-      0, 3, 2, 1,
-    ]);
+    expect(
+      machine.view
+        .routes(new pb.GetRoutesRequest({ all: true }), () => 0)
+        .routes?.map((route) => route.group),
+    ).toEqual([0, 3, 2, 1]);
   });
 });
 
@@ -267,12 +279,12 @@ describe('deltas', () => {
     const machine = bootstrapped();
     apply(machine, { registerLines: { lines: [line('a')] } });
     const follower = new PlacementView();
-    follower.applyDelta(machine.view.delta(0));
+    follower.applyDelta(new pb.PlacementDelta(machine.view.delta(0)));
     const parent = machine.view.delta(1).groups?.[0];
     const middle = runKey('a', 'G5', '');
     const half = { ...parent, range: { ...parent?.range, end: middle }, revision: 3 };
     const child = { ...parent, group: 9, range: { ...parent?.range, start: middle }, revision: 3 };
-    follower.applyDelta({ revision: 3, groups: [child, half] });
+    follower.applyDelta(new pb.PlacementDelta({ revision: 3, groups: [child, half] }));
     expect(follower.groupsForLine('a').map((group) => group.group)).toEqual([2, 9]);
     expect(follower.groupForKey(runKey('a', 'G6', '2026-01-01'))?.group).toBe(9);
   });
@@ -381,7 +393,7 @@ describe('what group 0 refuses to do', () => {
 
   it('answers no more stations at a time than the limit', () => {
     const stations = Array.from({ length: 65 }, (_, at) => `S${at}`);
-    expect(() => bootstrapped().findStations({ stations })).toThrow(RailkvError);
+    expect(() => bootstrapped().findStations(new pb.FindStationsRequest({ stations }))).toThrow(RailkvError);
   });
 
   it('has one bucket, and proposes no commands of its own', () => {

@@ -190,7 +190,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   /** Validates a drain, decommission or reactivation of a node against the current state, without applying it. */
-  checkNodeState(asked: pb.SetNodeState.$Properties): ReturnType<typeof checkNodeState> {
+  checkNodeState(asked: pb.SetNodeState): ReturnType<typeof checkNodeState> {
     return checkNodeState(this.#state, asked);
   }
 
@@ -200,7 +200,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   /** Validates new replication numbers and computes their effect, without applying them. */
-  planReplication(asked: pb.SetReplicationRequest.$Properties): ReturnType<typeof planReplication> {
+  planReplication(asked: pb.SetReplicationRequest): ReturnType<typeof planReplication> {
     return planReplication(this.#state, asked);
   }
 
@@ -222,16 +222,16 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   /** @throws RailkvError INVALID_REQUEST if the request has more than `STATIONS_PER_QUERY_MAX` stations */
-  findStations(asked: pb.FindStationsRequest.$Properties, today = ''): pb.FindStationsResponse.$Properties {
+  findStations(asked: pb.FindStationsRequest, today = ''): pb.FindStationsResponse.$Properties {
     const { head } = this.#state;
     const catalogue = this.#state.catalogue.on(today);
-    const stations = asked.stations ?? [];
+    const stations = asked.stations;
     if (stations.length <= STATIONS_PER_QUERY_MAX)
       return {
         revision: head.revision,
         stations: asked.suggestions
           ? catalogue.suggestAll(stations, asked.suggestions)
-          : catalogue.findAll(stations, asked.wider ?? false, asked.transfers ?? false),
+          : catalogue.findAll(stations, asked.wider, asked.transfers),
       };
     throw new RailkvError(
       'INVALID_REQUEST',
@@ -255,9 +255,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
 
   // --- commands ---
 
-  #bootstrap(asked: pb.BootstrapCluster.$Properties, timeMs: number): PlacementAnswer {
+  #bootstrap(asked: pb.BootstrapCluster, timeMs: number): PlacementAnswer {
     const { head } = this.#state;
-    const clusterId = asked.clusterId ?? '';
+    const clusterId = asked.clusterId;
     if (this.#state.bootstrapped) {
       if (head.clusterId === clusterId) return { kind: 'bootstrapped', clusterId, revision: head.revision };
       return refuse('WRONG_CLUSTER', `this is cluster ${head.clusterId}, not ${clusterId}`);
@@ -266,9 +266,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (refusal !== undefined) return refusal;
     const revision = 1;
     const level = levelFromWire(asked.level);
-    const nodes = (asked.nodes ?? []).map((wire) => ({ ...nodeFromWire(wire), revision, level }));
-    const defaultReplicas = asked.defaultReplicas ?? 0;
-    const ackQuorum = asked.defaultAckQuorum ?? 0;
+    const nodes = asked.nodes.map((wire) => ({ ...nodeFromWire(wire), revision, level }));
+    const defaultReplicas = asked.defaultReplicas;
+    const ackQuorum = asked.defaultAckQuorum;
     for (const node of nodes) this.#state.putNode(node);
     const placement = placementGroup(nodes, timeMs);
     const loads = new Loads(nodes, [placement]);
@@ -292,7 +292,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   #registerLines(
-    asked: pb.RegisterLinesRequest.$Properties,
+    asked: pb.RegisterLinesRequest,
     { timeMs, recoveryEpoch }: pb.PlacementEntry,
   ): PlacementAnswer {
     const { head, view } = this.#state;
@@ -302,8 +302,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const able = loads.list(head.defaultReplicas).length;
     const invalid = checkRegisterLines(asked);
     if (invalid !== undefined) return invalid;
-    const ids = (asked.lines ?? []).map(({ line }) => line ?? '');
-    const ranges = newRanges(view, ids, asked.linesPerGroup ?? 0);
+    const ids = asked.lines.map(({ line }) => line);
+    const ranges = newRanges(view, ids, asked.linesPerGroup);
     const created = ranges.length;
     const refusal = this.#checkCapacity(asked, recoveryEpoch, able, created);
     if (refusal !== undefined) return refusal;
@@ -324,7 +324,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return { kind: 'registered', response: { lines, revision: this.revision, created } };
   }
 
-  #recordFares(asked: pb.RecordFaresRequest.$Properties): PlacementAnswer {
+  #recordFares(asked: pb.RecordFaresRequest): PlacementAnswer {
     const { bootstrapped, fares, catalogue } = this.#state;
     if (!bootstrapped)
       return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
@@ -336,16 +336,16 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
    * Applies the reports of group leaders. An outdated report changes nothing. After a recovery of group 0, a report of an unknown
    * group may add that group back (see after-recovery.ts).
    */
-  #reportGroups(asked: pb.ReportGroups.$Properties, entry: pb.PlacementEntry): PlacementAnswer {
+  #reportGroups(asked: pb.ReportGroups, entry: pb.PlacementEntry): PlacementAnswer {
     const { timeMs, recoveryEpoch } = entry;
-    if (asked.redraw) redraw(this.#state, asked.reports ?? [], timeMs);
+    if (asked.redraw) redraw(this.#state, asked.reports, timeMs);
     const { head, view } = this.#state;
     const revision = this.#state.nextRevision;
     let nextGroup = nextGroupId(head.nextGroup, recoveryEpoch);
     let changed = false;
     const effects = new Map<number, ReportEffect>();
-    for (const report of asked.reports ?? []) {
-      const held = view.group(report.group ?? 0);
+    for (const report of asked.reports) {
+      const held = view.group(report.group);
       if (held === undefined) {
         const found = recoveryEpoch > 0 ? adopted(report, view, revision, timeMs) : undefined;
         if (found !== undefined) this.#state.putGroups(found);
@@ -367,8 +367,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       changed = true;
     }
     if (changed) this.#state.setHead({ ...head, nextGroup, revision });
-    for (const report of asked.reports ?? []) {
-      const group = report.group ?? 0;
+    for (const report of asked.reports) {
+      const group = report.group;
       const effect = effects.get(group);
       const isDoubtful = followsRecovery(entry) && mayPredateRaise(view.group(group), report);
       adoptFromReport(this.#state, report, effect, timeMs);
@@ -395,7 +395,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
    * @param created the number of groups that the registration would create
    */
   #checkCapacity(
-    asked: pb.RegisterLinesRequest.$Properties,
+    asked: pb.RegisterLinesRequest,
     recoveryEpoch: number,
     able: number,
     created: number,
@@ -456,12 +456,12 @@ function withFirstIntent(
 }
 
 function linesOf(
-  asked: pb.RegisterLinesRequest.$Properties,
+  asked: pb.RegisterLinesRequest,
 ): { line: string; name: string; stations: CatalogueStation[] }[] {
-  return (asked.lines ?? []).map((entry) => ({
-    line: entry.line ?? '',
-    name: entry.name ?? '',
-    stations: (entry.stations ?? []).map(stationFromWire),
+  return asked.lines.map((entry) => ({
+    line: entry.line,
+    name: entry.name,
+    stations: entry.stations.map(stationFromWire),
   }));
 }
 

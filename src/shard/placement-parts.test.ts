@@ -27,14 +27,16 @@ describe('partsOf', () => {
       expect(pb.PlacementDelta.encode(part).finish().length).toBeLessThan(1.2 * PART_BYTES_MAX);
     }
     expect(parts.slice(1).flatMap(({ nodes }) => nodes ?? [])).toEqual([]);
-    expect(joinDelta(parts)).toEqual(asked);
+    expect(joinDelta(parts.map((each) => new pb.PlacementDelta(each)))).toEqual(new pb.PlacementDelta(asked));
   });
 
   it('yields one part for an empty or small delta', () => {
     for (const groups of [0, 1]) {
       const parts = [...splitDelta(delta(groups))];
       expect(parts).toHaveLength(1);
-      expect(joinDelta(parts)).toEqual(delta(groups));
+      expect(joinDelta(parts.map((each) => new pb.PlacementDelta(each)))).toEqual(
+        new pb.PlacementDelta(delta(groups)),
+      );
     }
   });
 });

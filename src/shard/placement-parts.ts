@@ -30,7 +30,7 @@ export function* splitDelta({ groups, ...head }: Delta): Generator<Delta, void, 
 }
 
 /** @param parts all parts of one delta, in order */
-export function joinDelta(parts: readonly Delta[]): Delta | undefined {
+export function joinDelta(parts: readonly pb.PlacementDelta[]): pb.PlacementDelta | undefined {
   const [first] = parts;
-  return first && { ...first, groups: parts.flatMap(({ groups }) => groups ?? []) };
+  return first && new pb.PlacementDelta({ ...first, groups: parts.flatMap(({ groups }) => groups) });
 }

@@ -103,12 +103,12 @@ const REASON_LENGTH_MAX = 512;
 /** Validates and applies a change of the settings. A field that is absent or 0 in `asked` keeps its value. */
 export function changedSettings(
   held: PlacementSettings,
-  asked: pb.PlacementSettings.$Properties,
+  asked: pb.PlacementSettings,
   by: { readonly timeMs: number; readonly caller: string },
 ): PlacementSettings | PlacementRefusal {
   let after = held;
   for (const name of NUMERIC_SETTINGS) {
-    const value = asked[name] ?? 0;
+    const value = asked[name];
     const [least, most] = BOUNDS[name];
     if (value === 0) continue;
     if (!Number.isInteger(value) || value < least || value > most)
@@ -120,7 +120,7 @@ export function changedSettings(
       'INVALID_REQUEST',
       `a node cannot count as down after ${after.downAfterMs} ms when it counts as disconnected only after ${after.disconnectedAfterMs} ms: give a longer downAfterMs`,
     );
-  const sales = asked.sales ?? 0;
+  const sales = asked.sales;
   if (sales !== 0) {
     const mode = salesFromWire(sales);
     if (salesToWire(mode) !== sales)
@@ -137,14 +137,14 @@ export function changedSettings(
     after = { ...after, ...trusted };
   const requested = asked.maintenance;
   if (requested == null) return after;
-  const reason = requested.reason ?? '';
+  const reason = requested.reason;
   if (reason.length > REASON_LENGTH_MAX)
     return refuse(
       'INVALID_REQUEST',
       `the maintenance reason may have at most ${REASON_LENGTH_MAX} characters`,
     );
-  const on = requested.on ?? false;
-  const repairs = on && (requested.repairs ?? false);
+  const on = requested.on;
+  const repairs = on && requested.repairs;
   const same = held.maintenance;
   if (same.on === on && same.repairs === repairs && (same.reason === reason || !on)) return after;
   const sinceMs = same.on === on ? same.sinceMs : by.timeMs;
@@ -152,7 +152,7 @@ export function changedSettings(
   return { ...after, maintenance };
 }
 
-export function settingsToWire(settings: PlacementSettings): pb.PlacementSettings.$Properties {
+export function settingsToWire(settings: PlacementSettings): pb.PlacementSettings {
   const { trustedAgencies, maintenance, sales, ...rest } = settings;
   return {
     ...rest,
@@ -172,7 +172,7 @@ export function settingsToRow(settings: PlacementSettings): pb.PlacementSettings
 }
 
 /** Decodes the stored settings. A setting that is missing, because an older version wrote the row, gets its default. */
-export function settingsFromWire(wire: pb.PlacementSettings.$Properties): PlacementSettings {
+export function settingsFromWire(wire: pb.PlacementSettings): PlacementSettings {
   const maintenance = {
     on: wire.maintenance?.on ?? false,
     repairs: wire.maintenance?.repairs ?? false,
@@ -187,7 +187,7 @@ export function settingsFromWire(wire: pb.PlacementSettings.$Properties): Placem
     ...trustedAgenciesFromWire(wire.trustedAgencies),
   };
   for (const name of NUMERIC_SETTINGS) {
-    const value = wire[name] ?? 0;
+    const value = wire[name];
     if (value !== 0) settings = { ...settings, [name]: value };
   }
   return wire.backup?.expected === true ? { ...settings, backup: { expected: true } } : settings;

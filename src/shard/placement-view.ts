@@ -133,11 +133,11 @@ export class PlacementView {
    * Returns a page of routes for the requested lines, keys and groups, or for all groups if the request lists none. The routes
    * are in key order and without duplicates. A line or key that no group covers is omitted.
    */
-  routes(asked: pb.GetRoutesRequest.$Properties, leader: KnownLeader): pb.GetRoutesResponse.$Properties {
+  routes(asked: pb.GetRoutesRequest, leader: KnownLeader): pb.GetRoutesResponse.$Properties {
     const named = [asked.lines, asked.keys, asked.groups].some((names) => (names ?? []).length > 0);
-    const from = asked.pageStart ?? new Uint8Array(0);
+    const from = asked.pageStart;
     const wanted = asked.all === true || !named ? this.#from(from) : inKeyOrder(this.#named(asked), from);
-    const page = pageOf(wanted, asked.limit ?? 0, (group) => this.#route(group, leader(group.group)));
+    const page = pageOf(wanted, asked.limit, (group) => this.#route(group, leader(group.group)));
     return { revision: this.#revision, ...page };
   }
 
@@ -145,13 +145,13 @@ export class PlacementView {
     for (const id of this.#ranges.from(key)) yield this.#known(id);
   }
 
-  *#named({ lines, keys, groups }: pb.GetRoutesRequest.$Properties): Generator<PlacedGroup, void, undefined> {
-    for (const line of lines ?? []) yield* this.groupsForLine(line);
-    for (const key of keys ?? []) {
+  *#named({ lines, keys, groups }: pb.GetRoutesRequest): Generator<PlacedGroup, void, undefined> {
+    for (const line of lines) yield* this.groupsForLine(line);
+    for (const key of keys) {
       const group = this.groupForKey(key);
       if (group !== undefined) yield group;
     }
-    for (const id of groups ?? []) {
+    for (const id of groups) {
       const group = this.#groups.get(id);
       if (group !== undefined) yield group;
     }
@@ -202,29 +202,29 @@ export class PlacementView {
    * Applies a delta from another node's view. A delta that is not newer than this view is ignored.
    * @returns the groups that were added or changed
    */
-  applyDelta(delta: pb.PlacementDelta.$Properties): readonly PlacedGroup[] {
-    if ((delta.revision ?? 0) <= this.#revision) return [];
+  applyDelta(delta: pb.PlacementDelta): readonly PlacedGroup[] {
+    if (delta.revision <= this.#revision) return [];
     this.fares = delta.fares ? fareRecordFromWire(delta.fares) : NO_FARES;
     if (delta.whole === true) this.#forget();
-    for (const wire of delta.nodes ?? []) this.putNode(nodeFromWire(wire));
-    const changed = (delta.groups ?? [])
+    for (const wire of delta.nodes) this.putNode(nodeFromWire(wire));
+    const changed = delta.groups
       .map(groupFromWire)
       .filter((group) => group.revision > (this.#groups.get(group.group)?.revision ?? 0));
     this.removeGroups(this.displacedBy(changed));
     this.putGroups(changed);
-    this.setRevision(delta.revision ?? 0);
+    this.setRevision(delta.revision);
     this.setLevel(levelFromWire(delta.level));
     this.setRecoveries(recoveriesFromWire(delta.recoveries));
     this.sales = salesFromWire(delta.sales);
     this.trustedAgencies = trustedAgenciesFromWire(delta.trustedAgencies)?.trustedAgencies;
     this.defaults = {
-      defaultReplicas: delta.defaultReplicas ?? 0,
-      defaultAckQuorum: delta.defaultAckQuorum ?? 0,
+      defaultReplicas: delta.defaultReplicas,
+      defaultAckQuorum: delta.defaultAckQuorum,
     };
     this.backupExpected = delta.backupExpected === true;
     this.leaderZones = leaderZonesFromWire(delta.leaderZones);
     this.salesStopped = delta.salesStopped === true;
-    this.rooms = (delta.rooms ?? []).map(roomSettingsFromWire);
+    this.rooms = delta.rooms.map(roomSettingsFromWire);
     return changed;
   }
 

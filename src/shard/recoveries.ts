@@ -15,20 +15,18 @@ export interface Recovery {
   readonly lostNodes: readonly string[];
 }
 
-export const recoveriesToWire = (recoveries: readonly Recovery[]): pb.RecoveryRecord.$Properties[] =>
+export const recoveriesToWire = (recoveries: readonly Recovery[]): pb.RecoveryRecord[] =>
   recoveries.map(({ epoch, id, lostNodes }) => ({
     recoveryEpoch: epoch,
     recoveryId: id,
     lostNodes: [...lostNodes],
   }));
 
-export const recoveriesFromWire = (
-  wire: readonly pb.RecoveryRecord.$Properties[] | null | undefined,
-): Recovery[] =>
-  (wire ?? []).map(({ recoveryEpoch, recoveryId, lostNodes }) => ({
-    epoch: recoveryEpoch ?? 0,
-    id: recoveryId ?? '',
-    lostNodes: [...(lostNodes ?? [])].sort(compareText),
+export const recoveriesFromWire = (wire: readonly pb.RecoveryRecord[]): Recovery[] =>
+  wire.map(({ recoveryEpoch, recoveryId, lostNodes }) => ({
+    epoch: recoveryEpoch,
+    id: recoveryId,
+    lostNodes: [...lostNodes].sort(compareText),
   }));
 
 /** Returns the union of two lists, without duplicates and sorted by epoch and id. Returns `held` itself if `more` adds nothing. */

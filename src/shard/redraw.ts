@@ -10,7 +10,7 @@ import { described, validRange } from './after-recovery.js';
 import type { PlacementState } from './placement-state.js';
 import type { PlacementView } from './placement-view.js';
 
-type Report = pb.GroupReport.$Properties;
+type Report = pb.GroupReport;
 
 interface Claim {
   readonly report: Report;
@@ -26,7 +26,7 @@ function validClaims(reports: readonly Report[], view: PlacementView): Claim[] {
   const claims = reports
     .flatMap((report) => {
       const range = validRange(report, view);
-      return range === undefined ? [] : [{ report, group: report.group ?? 0, range }];
+      return range === undefined ? [] : [{ report, group: report.group, range }];
     })
     .filter((claim) => isNewer(claim, view))
     .sort((a, b) => compareKeys(a.range.start, b.range.start) || a.group - b.group);

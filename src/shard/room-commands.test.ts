@@ -1,6 +1,6 @@
 /** Tests the settings of waiting rooms, through the state machine of group 0. */
 import { expect, it } from 'vitest';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { salesToWire } from '../proto/placement-names.js';
 import { roomOfRun } from '../rules/orders/rooms.js';
 import { PLACEMENT_BUCKET } from './descriptor.js';
@@ -99,7 +99,7 @@ it('reaches the nodes that have no replica of group 0', () => {
   const view = new PlacementView();
   for (const changeRoom of [{ create: ROOM }, { end: 'spring' }]) {
     applyAt(machine, { changeRoom });
-    view.applyDelta(machine.view.delta(view.revision));
+    view.applyDelta(new pb.PlacementDelta(machine.view.delta(view.revision)));
     expect(view.rooms).toEqual(machine.view.rooms);
     expect(view.rooms).toHaveLength('create' in changeRoom ? 1 : 0);
   }

@@ -34,7 +34,7 @@ const latestEndMs = (timeMs: number): number => timeMs + LIFE_DAYS_MAX * DAY_MS;
 /** Creates, changes or ends a waiting room, idempotently. It also deletes the rooms whose end time has passed. */
 export function changeRoom(
   state: PlacementState,
-  change: pb.ChangeRoomRequest.$Properties,
+  change: pb.ChangeRoomRequest,
   timeMs: number,
 ): PlacementAnswer {
   const { create, pause, resume, end, extend, postpone, cover } = change;
@@ -70,11 +70,11 @@ export function changeRoom(
 /** Returns the room after the change, or the reason why the change is invalid. */
 function changedRoom(
   room: RoomSettings,
-  { pause, extend, postpone, movesEnd }: pb.ChangeRoomRequest.$Properties,
+  { pause, extend, postpone, movesEnd }: pb.ChangeRoomRequest,
   timeMs: number,
 ): RoomSettings | string {
-  if (extend != null) return extended(room, extend.timeMs ?? 0, timeMs);
-  if (postpone != null) return postponed(room, postpone.timeMs ?? 0, timeMs);
+  if (extend != null) return extended(room, extend.timeMs, timeMs);
+  if (postpone != null) return postponed(room, postpone.timeMs, timeMs);
   if (pause == null) return resumed(room, timeMs);
   if (!movesEnd || room.plannedEndsMs !== undefined) return { ...room, paused: true };
   // A pause stores a distant end, because released programs decide by `endsMs` alone whether a room exists.
@@ -84,11 +84,11 @@ function changedRoom(
 /** Returns the room with the runs that it did not cover yet, or the reason why they cannot be added. */
 function covering(
   room: RoomSettings,
-  { runs }: pb.RoomRuns.$Properties,
+  { runs }: pb.RoomRuns,
   rooms: readonly RoomSettings[],
 ): RoomSettings | string {
   let changed = room;
-  for (const run of (runs ?? []).map(addedRunFromWire)) {
+  for (const run of runs.map(addedRunFromWire)) {
     const { line, train, date } = run;
     if (
       !isDate(date) ||

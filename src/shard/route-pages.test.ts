@@ -22,7 +22,7 @@ function viewOf(lines: number): PlacementView {
       revision: 5,
     };
   });
-  view.applyDelta({ revision: 5, nodes: [], groups });
+  view.applyDelta(new pb.PlacementDelta({ revision: 5, nodes: [], groups }));
   return view;
 }
 
@@ -32,7 +32,7 @@ function* pages(
   asked: pb.GetRoutesRequest.$Properties,
 ): Generator<pb.GetRoutesResponse.$Properties> {
   for (let pageStart: Uint8Array = new Uint8Array(0); ;) {
-    const page = view.routes({ ...asked, pageStart }, NOBODY);
+    const page = view.routes(new pb.GetRoutesRequest({ ...asked, pageStart }), NOBODY);
     yield page;
     if (page.next === undefined || page.next === null || page.next.length === 0) return;
     pageStart = page.next;
@@ -50,7 +50,9 @@ describe('routes of 100,000 groups', () => {
   const all = Array.from({ length: 100_000 }, (_, at) => 10 + at);
 
   it('come page by page, each once and in key order, where one answer would be larger than a message may be', () => {
-    expect(sizeOf(view.routes({ all: true }, NOBODY))).toBeGreaterThan(4 * 1_024 * 1_024);
+    expect(sizeOf(view.routes(new pb.GetRoutesRequest({ all: true }), NOBODY))).toBeGreaterThan(
+      4 * 1_024 * 1_024,
+    );
     const answers = [...pages(view, { all: true, limit: 1_000 })];
     expect(answers).toHaveLength(100);
     expect(groupsOf(answers)).toEqual(all);
@@ -64,11 +66,11 @@ describe('routes of 100,000 groups', () => {
   });
 
   it('can be looked up and paged by group, line and key without scanning the others', () => {
-    const asked = {
+    const asked = new pb.GetRoutesRequest({
       groups: [10, 60_000, 999_999],
       lines: [nameOf(4), 'unknown'],
       keys: [lineKey(nameOf(4)), lineKey(nameOf(9)), plainKey('k')],
-    };
+    });
     expect(groupsOf([view.routes(asked, NOBODY)])).toEqual([10, 14, 19, 60_000]);
     const answers = [...pages(view, { ...asked, limit: 3 })];
     expect(answers.map(({ routes }) => routes?.length)).toEqual([3, 1]);
@@ -87,21 +89,25 @@ describe('a page', () => {
       replicas,
       revision: 1,
     }));
-    view.applyDelta({ revision: 1, nodes: [], groups });
+    view.applyDelta(new pb.PlacementDelta({ revision: 1, nodes: [], groups }));
     expect([...pages(view, { all: true, limit: 10 })].map(({ routes }) => routes?.length)).toEqual([1, 1]);
   });
 
   it('starts with the containing range on a node that does not know the boundary yet', () => {
     const view = viewOf(3);
     const inside = Uint8Array.from([...lineKey(nameOf(1)), 5]);
-    expect(groupsOf([view.routes({ all: true, limit: 10, pageStart: inside }, NOBODY)])).toEqual([11, 12]);
-    expect(groupsOf([view.routes({ groups: [10, 11, 12], limit: 10, pageStart: inside }, NOBODY)])).toEqual([
-      11, 12,
-    ]);
+    expect(
+      groupsOf([view.routes(new pb.GetRoutesRequest({ all: true, limit: 10, pageStart: inside }), NOBODY)]),
+    ).toEqual([11, 12]);
+    expect(
+      groupsOf([
+        view.routes(new pb.GetRoutesRequest({ groups: [10, 11, 12], limit: 10, pageStart: inside }), NOBODY),
+      ]),
+    ).toEqual([11, 12]);
   });
 
   it('contains all routes for a client that does not use paging', () => {
-    const answer = viewOf(5_000).routes({}, NOBODY);
+    const answer = viewOf(5_000).routes(new pb.GetRoutesRequest(), NOBODY);
     expect(answer.routes).toHaveLength(5_000);
     expect(answer.next).toHaveLength(0);
   });

@@ -34,8 +34,8 @@ export function reservedChild(held: PlacedGroup, key: Uint8Array): GroupId | und
  * - The split key is strictly inside the group's range.
  * - No id is reserved for that key yet.
  */
-export function wantsChild(held: PlacedGroup, report: pb.GroupReport.$Properties): boolean {
-  const key = report.splitKey ?? NO_KEY;
+export function wantsChild(held: PlacedGroup, report: pb.GroupReport): boolean {
+  const key = report.splitKey;
   if (
     held.group === PLACEMENT_GROUP ||
     key.length === 0 ||
@@ -57,7 +57,7 @@ export function wantsChild(held: PlacedGroup, report: pb.GroupReport.$Properties
  */
 export function afterSplit(
   held: PlacedGroup,
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   known: { readonly node: (id: string) => unknown; readonly group: (id: GroupId) => unknown },
 ): { readonly parent: PlacedGroup; readonly child?: PlacedGroup } | undefined {
   const lastSplit = birthFromWire(report.born);
@@ -87,7 +87,7 @@ export function afterSplit(
     // This confVersion is lower than any that the child's leader will report.
     epoch: { confVersion: 0, rangeVersion },
     replicas: leaderFirst(held, report, lastSplit.replicas),
-    ackQuorum: report.ackQuorum ?? held.ackQuorum,
+    ackQuorum: report.ackQuorum,
     revision: held.revision,
     createdAtMs: held.createdAtMs,
     leader: { replica: 0, term: 0 },
@@ -106,28 +106,26 @@ export function afterSplit(
 /** Puts the replica on the parent leader's node first, so that the child's leader is on the same node. */
 function leaderFirst(
   held: PlacedGroup,
-  report: pb.GroupReport.$Properties,
+  report: pb.GroupReport,
   replicas: PlacedGroup['replicas'],
 ): PlacedGroup['replicas'] {
-  const leader = (report.replicas ?? []).find(({ replicaId }) => replicaId === report.leaderReplicaId);
+  const leader = report.replicas.find(({ replicaId }) => replicaId === report.leaderReplicaId);
   const node = leader?.nodeId ?? held.replicas[0]?.node;
   const first = replicas.find((replica) => replica.node === node && !replica.learner);
   return first === undefined ? replicas : [first, ...replicas.filter((replica) => replica !== first)];
 }
 
-const NO_KEY = new Uint8Array(0);
-
-function rangeFromWire(wire: pb.KeyRange.$Properties | null | undefined): KeyRange | undefined {
+function rangeFromWire(wire: pb.KeyRange | null | undefined): KeyRange | undefined {
   if (!wire) return undefined;
-  return { start: Uint8Array.from(wire.start ?? []), end: Uint8Array.from(wire.end ?? []) };
+  return { start: Uint8Array.from(wire.start), end: Uint8Array.from(wire.end) };
 }
 
-function birthFromWire(wire: pb.SplitBirth.$Properties | null | undefined): SplitBirth | undefined {
+function birthFromWire(wire: pb.SplitBirth | null | undefined): SplitBirth | undefined {
   const range = rangeFromWire(wire?.range);
   if (!wire || range === undefined) return undefined;
   const replicas = replicasFromWire(wire.replicas);
   const whole = replicas.length > 0 && new Set(replicas.map(({ node }) => node)).size === replicas.length;
   const distinct = new Set(replicas.map(({ replica }) => replica)).size === replicas.length;
-  if (!whole || !distinct || (wire.child ?? 0) === 0) return undefined;
-  return { child: wire.child ?? 0, range, replicas, rangeVersion: wire.rangeVersion ?? 0 };
+  if (!whole || !distinct || wire.child === 0) return undefined;
+  return { child: wire.child, range, replicas, rangeVersion: wire.rangeVersion };
 }

@@ -30,14 +30,14 @@ function* purchasesOf(entry: DumpedRow): Generator<DumpedRow> {
     if (!command?.purchase) continue;
     const { run, fromStop, toStop } = command.purchase;
     const names = { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' };
-    const key = formatOrderReference({ ...names, orderId: command.requestId ?? '' });
+    const key = formatOrderReference({ ...names, orderId: command.requestId });
     const value = `buyer ${JSON.stringify(caller)}, stops ${fromStop} to ${toStop}, not applied, so its outcome is unknown`;
     yield { ...entry, table: 'order', key, value, bytes: new Uint8Array(0) };
   }
 }
 
 function dumpedOrder(stored: StoredOrder): DumpedRow {
-  const key = stored.order.reference ?? '';
+  const key = stored.order.reference;
   const value = summaryOf(stored);
   return {
     database: 'state',

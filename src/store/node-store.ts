@@ -5,7 +5,7 @@
 
 import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { directoryFormatOf } from '../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
 import type { KeyRange } from '../rules/cluster/range-map.js';
@@ -197,7 +197,7 @@ export class NodeStore {
       const header = first.done === true ? undefined : first.value.header;
       if (header === undefined || header === null)
         throw new StoreError('DAMAGED', `the snapshot of group ${group} has no header: fetch it again`);
-      const announced = metaOfHeader(group, replica, header);
+      const announced = metaOfHeader(group, replica, new pb.SnapshotHeader(header));
       const refused = this.#installRefusal(announced, replaces);
       if (refused !== undefined) return refused;
       const rest = { [Symbol.asyncIterator]: () => stream };

@@ -1,5 +1,5 @@
 /** Decodes the orders in a stream of rows, without a state machine. Only the orders of one run are in memory at a time. */
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { decodeKey, SPACE_LINES } from '../proto/keys.js';
 import { isRecordRow, ROW_RUN } from './tickets/buckets.js';
 import { describeOrder } from './tickets/orders/order.js';
@@ -10,13 +10,13 @@ import { decodeRunRow } from './tickets/runs/run-row.js';
 
 export interface StoredOrder {
   readonly buyer: string;
-  readonly order: pb.Order.$Properties;
+  readonly order: pb.Order;
   /** The id of its payment at the provider, or '' if it has none. */
   readonly payment: string;
 }
 
 export function summaryOf({ buyer, order, payment }: StoredOrder): string {
-  const tickets = (order.tickets ?? []).map(
+  const tickets = order.tickets.map(
     ({ coach, seat, state }) => `${seat ? `${coach}-${seat}` : 'no seat'} ${state}`,
   );
   const paid = payment ? `, payment ${JSON.stringify(payment)}` : '';
@@ -47,7 +47,7 @@ export class RunOrders {
     const [line = '', train = '', date = ''] = decodeKey(Buffer.from(run.bucket, 'latin1')).components;
     return run.records.map(({ caller, requestId, outcome }) => ({
       buyer: caller,
-      order: describeOrder({ line, train, date }, requestId, outcome.order, present, 'now'),
+      order: new pb.Order(describeOrder({ line, train, date }, requestId, outcome.order, present, 'now')),
       payment: outcome.order.money?.payment ?? '',
     }));
   }

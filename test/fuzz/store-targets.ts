@@ -148,7 +148,7 @@ const peerFrames: TargetFactory = async () => {
     for (const wire of messages ?? []) {
       let message: Message;
       try {
-        message = decodeMessage(wire.message ?? {});
+        message = decodeMessage(new pb.RaftMessage(wire.message ?? {}));
       } catch (error) {
         if (error instanceof RangeError) continue;
         throw error;

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { endLosses, surveyLosses } from '../../src/client/admin/possible-losses.js';
 import type { RailkvClient, ReconcileOptions } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { returnedBy } from '../../src/railway/services/payments/refund-coverage.js';
 import { DAY_MS } from '../../src/rules/dates.js';
@@ -35,7 +35,9 @@ async function recovered() {
     await shop.finish(shop.place(key, { caller: buyer(key) }));
     return {
       reference,
-      payment: (await shop.finish(shop.payments.begin(buyer(key), { reference }))).payment ?? '',
+      payment:
+        (await shop.finish(shop.payments.begin(buyer(key), new pb.GetPlacedRequest({ reference }))))
+          .payment ?? '',
     };
   };
   const kept = await begin('kept');
@@ -56,7 +58,8 @@ async function recovered() {
   const reconcile = async (request: pb.ReconcileRequest.$Properties = {}) => {
     const reports: pb.ReconcileProgress.$Properties[] = [];
     const run = async () => {
-      for await (const report of shop.payments.reconcile(OPERATOR, request)) reports.push(report);
+      for await (const report of shop.payments.reconcile(OPERATOR, new pb.ReconcileRequest(request)))
+        reports.push(report);
     };
     await cluster.finish(run());
     return { ...reports.at(-1), differences: reports.flatMap(({ differences }) => differences ?? []) };
@@ -165,7 +168,9 @@ it('an old lost order waits for the archive, and no other old payment is refunde
     0,
     0,
   ]);
-  const { differences } = await shop.finish(shop.payments.listDifferences(OPERATOR, {}));
+  const { differences } = await shop.finish(
+    shop.payments.listDifferences(OPERATOR, new pb.ListDifferencesRequest({})),
+  );
   expect(differences?.map(({ payment }) => payment).sort()).toEqual([outside, later].sort());
   expect(await losses()).toEqual([]);
 });
@@ -212,7 +217,9 @@ it('a reconciled recovery may still have lost the closing note of a refund', asy
   await shop.finish(
     ledger.recordRefund(kept.reference, { debt: 1, failure: 'the account is closed' }, asked),
   );
-  await expect(shop.finish(shop.payments.payBackAgain(OPERATOR, asked))).rejects.toThrow('--not-paid');
+  await expect(
+    shop.finish(shop.payments.payBackAgain(OPERATOR, new pb.GetPlacedRequest(asked))),
+  ).rejects.toThrow('--not-paid');
 });
 
 it('resume-sales needs no service, and status then asks only for the reconciliation', async () => {

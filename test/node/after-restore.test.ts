@@ -6,6 +6,7 @@ import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { silentLogger } from '../../src/env/env.js';
 import { sleep } from '../../src/env/sleep.js';
 import { type Manifest, writeManifest } from '../../src/ops/backup/manifest.js';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { contactKey } from '../../src/railway/services/contacts.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
@@ -35,7 +36,7 @@ async function restored(
   const shop = await OrderServices.start(former);
   const operator = await connect(former, 'operator');
   for (const id of ['bob', 'carol'])
-    await shop.finish(shop.orders.setContact({ ...ALICE, id }, { email: 'a@example.com' }));
+    await shop.finish(shop.orders.setContact({ ...ALICE, id }, new pb.Contact({ email: 'a@example.com' })));
   if (history === 'an order') await shop.finish(shop.place('first'));
   if (history === 'the mode paid')
     await former.finish(operator.operations.setSettings({ sales: salesToWire('paid') }));
@@ -175,7 +176,7 @@ it.each([true, false])(
 
     const searched = vi.spyOn(railkv.staff, 'orders');
     const reconcile = async (isFirst = true): Promise<void> => {
-      for await (const { done, restoreReconciled } of service.reconcile(OPERATOR, {}))
+      for await (const { done, restoreReconciled } of service.reconcile(OPERATOR, new pb.ReconcileRequest()))
         if (done && isFirst) expect(restoreReconciled).toBe(true);
     };
     await cluster.finish(reconcile());

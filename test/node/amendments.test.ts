@@ -134,7 +134,8 @@ describe('the order service', () => {
     await start();
     const classes = async (planVersion: number) => {
       const journeys = [{ run: RUN, toStop: 3, planVersion }];
-      return (await cluster.finish(shop.orders.fares(ALICE, { journeys }, shop.byMs))).journeys?.[0]?.classes;
+      return (await cluster.finish(shop.orders.fares(ALICE, new pb.FaresRequest({ journeys }), shop.byMs)))
+        .journeys?.[0]?.classes;
     };
     expect(await classes(0)).toMatchObject([{ class: 'second' }]);
     const addCoaches = [{ number: 1, class: 'unpriced', rows: 1, letters: 'A' }];

@@ -1,9 +1,11 @@
 /**
  * Sells seats on a line and records each acknowledged sale, so that a test can look for the sales after it has destroyed disks.
  */
+
 import { expect } from 'vitest';
 import { verifyRecovery } from '../../src/ops/recovery/carry-out.js';
 import type { RecoveryPlan } from '../../src/ops/recovery/plan.js';
+import { pb } from '../../src/proto/index.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { survey } from '../sim/recover.js';
 import { purchase, RUN } from '../sim/sample-commands.js';
@@ -41,7 +43,11 @@ export class AnsweredSales {
       const found = await this.cluster.finish(
         leader.services.tickets.getOrder(
           { id: 'tests', role: 'operator' },
-          { routed: { group: this.group }, order: { run: RUN, orderId: id }, read: { level: 2 } },
+          new pb.GetOrderRequest({
+            routed: { group: this.group },
+            order: { run: RUN, orderId: id },
+            read: { level: 2 },
+          }),
           Infinity,
         ),
       );

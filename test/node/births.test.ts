@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
+import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
 import { formatDigest } from '../../src/store/state/digest.js';
 import { lineBucket } from '../../src/store/tickets/buckets.js';
@@ -41,7 +42,9 @@ async function splitWithoutOne(
 ): Promise<{ child: number; behind: SimNode }> {
   const made = await onSale({ limits: { logKeepEntries: 1, checkpointAgeMs: 500 }, ...options });
   cluster = made.cluster;
-  await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+  await ask(cluster, (operations, caller) =>
+    operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+  );
   const { group } = made;
   const behind = follower(group);
   behind.kill();
@@ -131,7 +134,11 @@ describe('the child of a split', () => {
       const next = await cluster.waitForLeader(child);
       expect(deaf).not.toContain(next);
       expect(hosted(behind, child)).toBeDefined();
-      const request = { routed: { group: child }, order: { run, orderId: 'order-1' }, read: { level: 2 } };
+      const request = new pb.GetOrderRequest({
+        routed: { group: child },
+        order: { run, orderId: 'order-1' },
+        read: { level: 2 },
+      });
       const { tickets } = next.services;
       const found = await cluster.finish(
         tickets.getOrder({ id: 'tests', role: 'operator' }, request, Infinity),

@@ -2,6 +2,7 @@
 
 import { expect, vi } from 'vitest';
 import type { SignedTicket } from '../../src/client/index.js';
+import { pb } from '../../src/proto/index.js';
 import { bookingIdOf } from '../../src/railway/sales/booking/booking-id.js';
 import { claimOrder } from '../../src/railway/services/rooms/order-claims.js';
 import { ALICE } from '../sim/order-services.js';
@@ -37,7 +38,7 @@ scene(
     expect(paid.booking?.orders.map(({ waiting }) => waiting && !waiting.unpaid)).toEqual([true, true]);
     await services.bank.provider.refund(paid.order.money!.payment!, FARE, 'dashboard');
     await office.pass(10_000);
-    await services.payments.look(ALICE, { reference: paid.order.reference });
+    await services.payments.look(ALICE, new pb.GetPlacedRequest({ reference: paid.order.reference }));
     expect(await office.kept(paid)).toBe(0);
     expect((await orders.get(paid.order.reference)).order.state).toBe('cancelled');
   },

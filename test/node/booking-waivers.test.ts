@@ -1,5 +1,7 @@
 /** Tests that refunds and waivers are recorded when they arise, whatever the sales mode. */
+
 import { describe, expect, vi } from 'vitest';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { Recoveries } from '../../src/railway/services/payments/recoveries.js';
 import { type BookingOffice, change, FARE, ride, runOf, scene } from './booking-office.js';
@@ -110,7 +112,7 @@ scene('an erasure leaves no key that names the buyer, once its empty list has ex
   await operator.kv.put('railkv/changes/alice2 other', '');
   await services.orders.eraseBuyer(
     { id: 'olga', role: 'operator' },
-    { buyer: 'alice', force: true },
+    new pb.EraseBuyerRequest({ buyer: 'alice', force: true }),
     Infinity,
   );
   await office.pass(16 * 60_000);
@@ -136,7 +138,10 @@ scene(
     });
     await ledger.paid(reference, { payment: 'pay_lost', amount: FARE, currency: 'CNY' });
     const reconciled = async () => {
-      for await (const _ of services.payments.reconcile({ id: 'olga', role: 'operator' }, {}));
+      for await (const _ of services.payments.reconcile(
+        { id: 'olga', role: 'operator' },
+        new pb.ReconcileRequest(),
+      ));
       return (await tickets.order(reference, { read: 'linearizable' })).state;
     };
     expect(await reconciled()).toBe('sold');

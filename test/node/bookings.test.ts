@@ -1,7 +1,9 @@
 /** Tests itineraries, ticket changes and the waitlist through the SDK and the services, on whole nodes. */
+
 import { describe, expect, vi } from 'vitest';
 import { type PlacedOrder, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { pb } from '../../src/proto/index.js';
 import { readTemplates } from '../../src/railway/services/main/template-files.js';
 import { Notifications } from '../../src/railway/services/notifications/notifications.js';
 import { flatFares } from '../sim/order-services.js';
@@ -516,7 +518,7 @@ describe('in a waiting room', () => {
     const release = await office.fill('G1');
     const passes = await passesOf(office);
     const caller = { id: 'bob', role: 'buyer' } as const;
-    const pass = (await services.rooms.join(caller, { room: 'spring' })).pass ?? '';
+    const pass = (await services.rooms.join(caller, new pb.JoinRoomRequest({ room: 'spring' }))).pass ?? '';
     await office.pass(5_000);
     expect(await refusalOf(services.place('b1', { caller, pass }))).toMatchObject({ waitlist: '1' });
     const waiting = await office.paid(

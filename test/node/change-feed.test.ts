@@ -75,7 +75,13 @@ it('refuses a cursor at a replica that has not reached it, so that no key goes b
     });
   const page = ({ services }: SimNode, cursor: Uint8Array | null = null) => {
     const read = { level: pb.ReadLevel.READ_LEVEL_STALE };
-    const request = { routed: { group: PLAIN_GROUP }, read, range: plainPrefixRange(''), cursor, limit: 1 };
+    const request = new pb.ChangesRequest({
+      routed: { group: PLAIN_GROUP },
+      read,
+      range: plainPrefixRange(''),
+      cursor,
+      limit: 1,
+    });
     return cluster.finish(services.changes.keys(OPERATOR, request, Number.POSITIVE_INFINITY));
   };
   await put('first', 'a');

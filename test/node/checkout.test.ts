@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { Queries } from '../../src/client/delivery/queries.js';
 import { RailkvError } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { NEW_ORDER_MS, NEW_ORDERS_MAX } from '../../src/railway/services/new-orders.js';
 import { signedWebhook } from '../../src/railway/services/payments/sandbox/signature.js';
 import { SECRET } from '../../src/railway/services/payments/testing/bank-in-memory.js';
@@ -28,9 +28,9 @@ afterEach(() => cluster.shutDown());
 const done = <T>(call: Promise<T>): Promise<T> => shop.finish(call);
 const checkout = (at = shop): Promise<pb.PlacedOrder.$Properties> => done(at.place('k1', { pay: {} }));
 const begin = (at = shop): Promise<pb.PaymentWay.$Properties> =>
-  done(at.payments.begin(ALICE, { reference }));
+  done(at.payments.begin(ALICE, new pb.GetPlacedRequest({ reference })));
 const listed = async (): Promise<number | undefined> =>
-  (await done(shop.orders.list(ALICE, {}, shop.byMs))).orders?.length;
+  (await done(shop.orders.list(ALICE, new pb.ListPlacedRequest({}), shop.byMs))).orders?.length;
 const wait = (ms: number): Promise<void> => done(sleep(shop.clock, ms));
 
 /** Records the calls of `shop` to the store and the provider from now on. */
@@ -101,7 +101,7 @@ describe('an order that is placed with its payment', () => {
   it('has the same payment when the call is repeated at any process, and none once it has ended', async () => {
     const { payment } = await checkout();
     for (const at of [shop, other]) expect((await checkout(at)).payment).toEqual(payment);
-    await done(shop.orders.cancel(ALICE, { reference }, shop.byMs));
+    await done(shop.orders.cancel(ALICE, new pb.GetPlacedRequest({ reference }), shop.byMs));
     const ended = await checkout();
     expect([ended.order?.state, ended.payByMs, ended.payment]).toEqual(['cancelled', 0, undefined]);
   });
@@ -139,7 +139,7 @@ describe('a new order that its process remembers', () => {
   });
 
   it('gets no link after another process has cancelled it', async () => {
-    await done(other.orders.cancel(ALICE, { reference }, other.byMs));
+    await done(other.orders.cancel(ALICE, new pb.GetPlacedRequest({ reference }), other.byMs));
     await expect(begin()).rejects.toMatchObject({ reason: 'ALREADY_CANCELLED' });
   });
 
@@ -159,7 +159,7 @@ describe('a new order that its process remembers', () => {
   });
 
   it('cannot be paid by another buyer', async () => {
-    const begun = shop.payments.begin({ id: 'bob', role: 'buyer' }, { reference });
+    const begun = shop.payments.begin({ id: 'bob', role: 'buyer' }, new pb.GetPlacedRequest({ reference }));
     await expect(done(begun)).rejects.toMatchObject({ reason: 'ORDER_NOT_FOUND' });
     expect(shop.bank.ledger).toBe('');
   });
@@ -187,9 +187,17 @@ it("the reads of a payment and a refund claim the nodes' reserve, and a buyer's 
     return [...new Set(reads.map(({ settles }) => settles === true))];
   };
   expect(await claims(() => shop.place('k1'))).toEqual([false]);
-  expect(await claims(() => other.payments.begin(ALICE, { reference }))).toEqual([true]);
-  expect(await claims(() => other.payments.look(ALICE, { reference }))).toEqual([false]);
+  expect(await claims(() => other.payments.begin(ALICE, new pb.GetPlacedRequest({ reference })))).toEqual([
+    true,
+  ]);
+  expect(await claims(() => other.payments.look(ALICE, new pb.GetPlacedRequest({ reference })))).toEqual([
+    false,
+  ]);
   expect(await claims(() => shop.get(reference))).toEqual([false]);
-  expect(await claims(() => shop.orders.quoteRefund(ALICE, { reference }, shop.byMs))).toEqual([false]);
-  expect(await claims(() => shop.orders.refund(ALICE, { reference }, shop.byMs))).toEqual([true]);
+  expect(
+    await claims(() => shop.orders.quoteRefund(ALICE, new pb.QuoteRefundRequest({ reference }), shop.byMs)),
+  ).toEqual([false]);
+  expect(
+    await claims(() => shop.orders.refund(ALICE, new pb.RefundPlacedRequest({ reference }), shop.byMs)),
+  ).toEqual([true]);
 });

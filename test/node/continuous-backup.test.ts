@@ -22,6 +22,7 @@ import { unusable } from '../../src/ops/backup/continuous/target.js';
 import { MemoryTarget, seededStore } from '../../src/ops/backup/continuous/testing/memory-target.js';
 import { LogGap, LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
+import { pb } from '../../src/proto/index.js';
 import { DAY_MS } from '../../src/rules/dates.js';
 import { BackgroundPace } from '../../src/server/host/state/background-pace.js';
 import { dial } from '../sim/connect-over.js';
@@ -158,7 +159,9 @@ it('lets busy nodes slow the daily base, but not one that is missing or requeste
 it('stops slowing the export of a group before its call would time out', async () => {
   running.stop();
   const pauses = vi.spyOn(BackgroundPace.prototype, 'pauseAfter');
-  const chunks = sim.cluster.nodes[0]!.services.admin.scanReplica({ group: 0 })[Symbol.asyncIterator]();
+  const chunks = sim.cluster.nodes[0]!.services.admin.scanReplica(new pb.ScanReplicaRequest({ group: 0 }))[
+    Symbol.asyncIterator
+  ]();
   await sim.drive(chunks.next());
   await sim.cluster.run(181_000);
   await sim.drive(chunks.next());

@@ -76,7 +76,7 @@ describe('a disk that fills', () => {
     // The process exits without responding, so the request is retried below with the same id.
     void full.services.tickets.execute(
       { id: 'tests', role: 'operator' },
-      { routed: { group }, command },
+      new pb.ExecuteRequest({ routed: { group }, command }),
       Infinity,
     );
     await cluster.until(() => !full.up, 'the node ends');
@@ -204,7 +204,7 @@ describe('a row that is corrupted on disk', () => {
       await buy();
       const read = node.services.tickets.getRun(
         OPERATOR,
-        { routed: { group }, run: RUN, read: { level: 0 } },
+        new pb.GetRunRequest({ routed: { group }, run: RUN, read: { level: 0 } }),
         Infinity,
       );
       await expect(cluster.finish(read)).rejects.toMatchObject({ reason: 'REPLICA_DAMAGED' });
@@ -229,7 +229,7 @@ describe('a row that is corrupted on disk', () => {
     await withTrain({ limits: { checkpointAgeMs: 500 } });
     // Turn off repairs, so that the placement driver does not recreate the corrupt replica.
     await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, { on: true, repairs: false }, Infinity),
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true, repairs: false }), Infinity),
     );
     await buy();
     const node = follower();

@@ -1,8 +1,10 @@
 /** Tests that cancellations, delays and new times reach changed tickets, unpaid changes and waiters. */
+
 import { join } from 'node:path';
 import { describe, expect, vi } from 'vitest';
 import { type PlacedOrder, RailkvError } from '../../src/client/index.js';
 import { runsLinkedToYounger } from '../../src/ops/backup/linked-runs.js';
+import { pb } from '../../src/proto/index.js';
 import { viewOrder } from '../../src/railway/sales/order-view.js';
 import { readTemplates } from '../../src/railway/services/main/template-files.js';
 import { messagesOf } from '../../src/railway/services/notifications/message.js';
@@ -77,7 +79,8 @@ describe('a change fee', () => {
             : read(reference, options),
         );
       const found = [];
-      for await (const { differences } of payments.reconcile(OLGA, {})) found.push(...(differences ?? []));
+      for await (const { differences } of payments.reconcile(OLGA, new pb.ReconcileRequest()))
+        found.push(...(differences ?? []));
       expect(spy.mock.calls.map(([reference]) => reference)).toContain(next.order.reference);
       spy.mockRestore();
       expect(found).toEqual([]);
@@ -98,14 +101,19 @@ describe('a change fee', () => {
       );
     await orders.refundInFull(
       OLGA,
-      { reference: next.order.reference, buyer: 'alice', allPassengers: true, reason: 'claim' },
+      new pb.RefundInFullRequest({
+        reference: next.order.reference,
+        buyer: 'alice',
+        allPassengers: true,
+        reason: 'claim',
+      }),
       Infinity,
     );
     await office.pass(3_000);
     spy.mockRestore();
-    expect((await payments.listDifferences(OLGA, {})).differences).toMatchObject([
-      { what: expect.stringContaining(`change fee, but the old order ${old.order.reference}`) },
-    ]);
+    expect((await payments.listDifferences(OLGA, new pb.ListDifferencesRequest())).differences).toMatchObject(
+      [{ what: expect.stringContaining(`change fee, but the old order ${old.order.reference}`) }],
+    );
   });
 
   withFee(
@@ -141,12 +149,12 @@ describe('a change fee', () => {
     async (office) => {
       const [old, next] = await changed(office);
       expect(await office.kept(old, next)).toBe(2 * FARE + 667);
-      const request = {
+      const request = new pb.RefundInFullRequest({
         reference: next.order.reference,
         buyer: 'alice',
         passengerIds: ['bob'],
         reason: 'ill',
-      };
+      });
       await office.services.orders.refundInFull(OLGA, request, Infinity);
       expect([FARE + 333, FARE + 334]).toContain(await office.kept(old, next));
       await office.delay('D1', 70);
@@ -204,7 +212,7 @@ describe('a change fee', () => {
     const payment = old.order.money!.payment!;
     await office.pass(3_000);
     await office.services.bank.provider.refund(payment, FEE, keyOfRecord(payment, old.order, 2));
-    for await (const _ of office.services.payments.reconcile(OLGA, {}));
+    for await (const _ of office.services.payments.reconcile(OLGA, new pb.ReconcileRequest()));
     expect(await viewOf(office, old)).toMatchObject({ status: 'sold', refunded: FARE });
     await office.cancel('D1');
     expect(await office.kept(old, next)).toBe(FARE);

@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
@@ -31,11 +31,13 @@ async function start(versions: Versions = VERSIONS): Promise<void> {
 }
 
 const setContact = (id = 'alice') =>
-  shop.finish(shop.orders.setContact({ ...ALICE, id }, { email: 'a@example.com' }));
+  shop.finish(shop.orders.setContact({ ...ALICE, id }, new pb.Contact({ email: 'a@example.com' })));
 const place = async (key: string, id = 'alice') =>
   (await shop.finish(shop.place(key, { caller: { ...ALICE, id } }))).order?.reference ?? '';
 const erase = (request: pb.EraseBuyerRequest.$Properties = {}) =>
-  shop.finish(shop.orders.eraseBuyer(OPERATOR, { buyer: 'alice', ...request }, shop.byMs));
+  shop.finish(
+    shop.orders.eraseBuyer(OPERATOR, new pb.EraseBuyerRequest({ buyer: 'alice', ...request }), shop.byMs),
+  );
 const causes = async () => (await erase({ dryRun: true })).unsettled?.map(({ cause }) => cause);
 
 async function keys(): Promise<string[]> {
@@ -125,7 +127,7 @@ describe('erasing a buyer', () => {
     await start();
     const { kv } = shop.railkv;
     const listed = async () =>
-      (await shop.finish(shop.orders.list(ALICE, {}, shop.byMs))).orders?.map(
+      (await shop.finish(shop.orders.list(ALICE, new pb.ListPlacedRequest(), shop.byMs))).orders?.map(
         ({ order }) => order?.reference,
       );
     const swaps = vi.spyOn(kv, 'compareAndSet');
@@ -189,7 +191,7 @@ it('an order of a retired run is neither listed nor unanswered, and does not blo
   await start();
   await place('k1');
   vi.spyOn(shop.railkv.tickets, 'order').mockRejectedValue(new RailkvError('RUN_RETIRED', 'archived'));
-  expect(await shop.finish(shop.orders.list(ALICE, {}, shop.byMs))).toMatchObject({
+  expect(await shop.finish(shop.orders.list(ALICE, new pb.ListPlacedRequest(), shop.byMs))).toMatchObject({
     orders: [],
     unanswered: [],
   });

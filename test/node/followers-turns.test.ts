@@ -107,7 +107,11 @@ describe('a follower that gets a read', () => {
       const { commit } = follower.raft;
       const read = { level: pb.ReadLevel[`READ_LEVEL_${name}`] };
       const bytes = await cluster.finish(
-        node.services.tickets.getRun(OPERATOR, { routed: { group }, run: RUN, read }, FOREVER),
+        node.services.tickets.getRun(
+          OPERATOR,
+          new pb.GetRunRequest({ routed: { group }, run: RUN, read }),
+          FOREVER,
+        ),
       );
       expect(pb.GetRunResponse.decode(bytes).asOf?.position?.index).toBe(commit);
     },
@@ -119,7 +123,8 @@ describe('a follower that gets a read', () => {
     await cluster.execute(group, publish(cluster.time.nowMs, run, 5));
     await cluster.run(HEARD_MS);
     expect(behind()).toBe(2);
-    const ask = () => node.services.tickets.getRun(OPERATOR, { routed: { group }, run }, FOREVER);
+    const ask = () =>
+      node.services.tickets.getRun(OPERATOR, new pb.GetRunRequest({ routed: { group }, run }), FOREVER);
     const answers = await cluster.finish(Promise.all([ask(), ask()]));
     expect(answers.map((bytes) => pb.GetRunResponse.decode(bytes).run?.train)).toEqual(['G9', 'G9']);
   });
@@ -131,7 +136,7 @@ describe('a follower that gets a read', () => {
     const never = { taken: new Promise<void>(() => undefined), raisePriority() {}, leave() {} };
     vi.spyOn(node.running.core.host.loads, 'enter').mockReturnValue(never);
     const bytes = await cluster.finish(
-      node.services.tickets.getRun(OPERATOR, { routed: { group }, run: RUN }, FOREVER),
+      node.services.tickets.getRun(OPERATOR, new pb.GetRunRequest({ routed: { group }, run: RUN }), FOREVER),
       200,
     );
     expect(pb.GetRunResponse.decode(bytes).asOf?.position?.index).toBe(follower.raft.commit - 1);
@@ -140,7 +145,9 @@ describe('a follower that gets a read', () => {
   it('applies all deferred entries before an audit', async () => {
     const { cluster, group, node, follower } = await inSale();
     const { commit } = follower.raft;
-    const chunks = node.services.admin.scanReplica({ group })[Symbol.asyncIterator]();
+    const chunks = node.services.admin
+      .scanReplica(new pb.ScanReplicaRequest({ group }))
+      [Symbol.asyncIterator]();
     const first = await cluster.finish(chunks.next());
     await chunks.return?.();
     expect(first.value?.header?.metadata?.index).toBe(commit);
@@ -170,7 +177,11 @@ describe('a follower that gets a read', () => {
     vi.spyOn(follower, 'tick').mockImplementation(() => {});
     const minPosition = { group, index: follower.raft.commit + 2 };
     const read = { level: pb.ReadLevel.READ_LEVEL_SESSION, minPosition };
-    const waiting = node.services.tickets.getRun(OPERATOR, { routed: { group }, run: RUN, read }, FOREVER);
+    const waiting = node.services.tickets.getRun(
+      OPERATOR,
+      new pb.GetRunRequest({ routed: { group }, run: RUN, read }),
+      FOREVER,
+    );
     await sell();
     await sell();
     const { asOf } = pb.GetRunResponse.decode(await cluster.finish(waiting));
@@ -180,7 +191,11 @@ describe('a follower that gets a read', () => {
   it('is not reported as lagging', async () => {
     const { cluster, group, node, putOff } = await inSale();
     const { groups } = await cluster.finish(
-      node.services.admin.nodeStatus(OPERATOR, { groups: true }, Number.POSITIVE_INFINITY),
+      node.services.admin.nodeStatus(
+        OPERATOR,
+        new pb.NodeStatusRequest({ groups: true }),
+        Number.POSITIVE_INFINITY,
+      ),
     );
     const status = groups?.find((each) => each.group === group);
     expect(status?.applied).toBe(status?.commit);

@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
+import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
@@ -29,12 +30,18 @@ describe('a read of a key that another group holds', () => {
         const order = { run, orderId: 'o1' };
         const trip = { line: run.line, fromStation: 'VNP', toStation: 'AOH', date: run.date };
         for (const call of [
-          () => tickets.getRun(OPERATOR, { routed, run }, FOREVER),
-          () => tickets.getOrder(CALLER, { routed, order }, FOREVER),
-          () => tickets.queryLine(OPERATOR, { routed: { group: 1 }, ...trip }, FOREVER),
-          () => tickets.listRuns(OPERATOR, { routed: { group: 1 }, line: run.line }, FOREVER),
-          () => kv.get(OPERATOR, { routed: { group }, key: 'a' }, FOREVER),
-          () => kv.scan(OPERATOR, { routed: { group }, from: 'a' }, FOREVER),
+          () => tickets.getRun(OPERATOR, new pb.GetRunRequest({ routed, run }), FOREVER),
+          () => tickets.getOrder(CALLER, new pb.GetOrderRequest({ routed, order }), FOREVER),
+          () =>
+            tickets.queryLine(OPERATOR, new pb.QueryLineRequest({ routed: { group: 1 }, ...trip }), FOREVER),
+          () =>
+            tickets.listRuns(
+              OPERATOR,
+              new pb.ListRunsRequest({ routed: { group: 1 }, line: run.line }),
+              FOREVER,
+            ),
+          () => kv.get(OPERATOR, new pb.KvGetRequest({ routed: { group }, key: 'a' }), FOREVER),
+          () => kv.scan(OPERATOR, new pb.KvScanRequest({ routed: { group }, from: 'a' }), FOREVER),
         ])
           expect(await cluster.finish<unknown>(call().catch(reasonOf))).toBe('EPOCH_STALE');
       }
@@ -60,7 +67,9 @@ describe('a read of a key that another group holds', () => {
     const splitGroup = store.splitGroup.bind(store);
     let during: Promise<unknown> | undefined;
     store.splitGroup = (...args) => {
-      during = services.tickets.getRun(OPERATOR, { routed: { group }, run }, FOREVER).catch(reasonOf);
+      during = services.tickets
+        .getRun(OPERATOR, new pb.GetRunRequest({ routed: { group }, run }), FOREVER)
+        .catch(reasonOf);
       return splitGroup(...args);
     };
     await changeGroup(cluster, group, { splitGroup: { key: at('G5') } });

@@ -38,7 +38,7 @@ const buy = (client: RailkvClient, passenger: string, timeoutMs = 5_000) =>
   cluster.finish(client.tickets.buy({ offer: OFFER, class: 'second', passengers: [passenger], timeoutMs }));
 
 function forward(caller: Caller, asked: pb.ForwardRequest.$Properties) {
-  const request = { nodeId: leader.id, ...asked };
+  const request = new pb.ForwardRequest({ nodeId: leader.id, ...asked });
   return follower.services.forwarding.forward(caller, FROM, request, follower.clock.wallMs() + 3_000);
 }
 

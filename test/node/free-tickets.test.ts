@@ -21,7 +21,7 @@ async function onSale(options: Partial<ClusterOptions> = {}): Promise<void> {
 
 async function recordFares(change: pb.RecordFaresRequest.$Properties, waitMs = 2_000): Promise<void> {
   const { services } = await cluster.waitForLeader(0);
-  await cluster.finish(services.placement.recordFares(OPERATOR, change, Infinity));
+  await cluster.finish(services.placement.recordFares(OPERATOR, new pb.RecordFaresRequest(change), Infinity));
   await cluster.run(waitMs);
 }
 const WITH_FARES = { report: { withFares: [LINE] } };
@@ -30,7 +30,7 @@ const WITH_FARES = { report: { withFares: [LINE] } };
 async function sell(command: pb.Command.$Properties, role: CallerRole, noPrice = false): Promise<string> {
   const { services } = await cluster.waitForLeader(group);
   const routed = { group, noPrice, ...(role === 'agency' && { buyer: '1001' }) };
-  const request = { routed, command: pb.Command.encode(command).finish() };
+  const request = new pb.ExecuteRequest({ routed, command: pb.Command.encode(command).finish() });
   const { answer, failure } = await cluster.finish(
     services.tickets.execute({ id: 'north', role }, request, Infinity),
   );
@@ -98,7 +98,9 @@ it('a leader that is cut off from group 0 stops trusting an agency, and sells ag
   await leadWithoutPlacement({ sales: 'paid' });
   const { services } = await cluster.waitForLeader(0);
   const settings = { trustedAgencies: { names: ['north'] } };
-  await cluster.finish(services.operations.setSettings(OPERATOR, { settings }, Infinity));
+  await cluster.finish(
+    services.operations.setSettings(OPERATOR, new pb.SetSettingsRequest({ settings }), Infinity),
+  );
   await cluster.run(3 * VIEW_AGE_MS_MAX); // group 0 is idle, which must not make the view old
   expect(await sell(ticket('a'), 'agency', true)).toBe('done');
   cluster.network.isolate('n1', ['n2', 'n3']);

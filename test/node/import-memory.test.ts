@@ -21,7 +21,11 @@ it('keeps few published or scanned runs in a cache that has space for all, and s
   let scanned = 0;
   for (let cursor: object = { group }; scanned < runs.length;) {
     const { groups } = pb.ReadAvailabilityResponse.decode(
-      await services.tickets.readAvailability(THIS_NODE, { cursors: [cursor], dates: [RUN.date!] }, Infinity),
+      await services.tickets.readAvailability(
+        THIS_NODE,
+        new pb.ReadAvailabilityRequest({ cursors: [cursor], dates: [RUN.date!] }),
+        Infinity,
+      ),
     );
     expect(groups?.[0]?.runs?.length).toBeGreaterThan(0);
     scanned += groups[0]!.runs.length;

@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { sleep } from '../../src/env/sleep.js';
 import { RailkvError } from '../../src/proto/errors.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
 import { decodeRecordKey } from '../../src/store/log/log-layout.js';
 import { scrubbed } from '../../src/store/testing/rows.js';
@@ -30,7 +30,9 @@ async function oneBehind(between: (leader: SimNode, other: SimNode) => void = ()
   const made = await onSale({ limits: { logKeepEntries: 1, checkpointAgeMs: 500 } });
   cluster = made.cluster;
   group = made.group;
-  await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+  await ask(cluster, (operations, caller) =>
+    operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+  );
   const leader = await cluster.waitForLeader(group);
   const [behind, other] = cluster.live().filter((node) => node !== leader);
   await cluster.run(2_000);

@@ -2,8 +2,10 @@
  * Tests that a machine joins a running cluster, serves and becomes known to all nodes, and that a removed node never serves
  * again.
  */
+
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Reason } from '../../src/proto/errors.js';
+import { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
@@ -110,7 +112,7 @@ describe('a machine that joins', () => {
     };
     const again = leader.services.operations.joinCluster(
       { id: 't', role: 'operator' },
-      { clusterId: 'sim', node },
+      new pb.JoinClusterRequest({ clusterId: 'sim', node }),
       1e15,
     );
     const { nodes } = await cluster.finish(again);
@@ -131,7 +133,11 @@ describe('a machine that joins', () => {
         level: VERSIONS.level,
       };
       return cluster.finish(
-        leader.services.operations.joinCluster({ id: 't', role: 'operator' }, { clusterId, node }, 1e15),
+        leader.services.operations.joinCluster(
+          { id: 't', role: 'operator' },
+          new pb.JoinClusterRequest({ clusterId, node }),
+          1e15,
+        ),
       );
     };
     expect(await refusal(ask('sim', 'n5', 'n4:7100'))).toBe('ADDRESS_IN_USE');
@@ -143,13 +149,19 @@ describe('a machine that joins', () => {
     const node = { nodeId: 'n5', peerAddress: 'n5:7100', clientAddress: 'n5:7200', joinId: 'c' };
     const asked = cluster
       .node('n4')
-      .services.operations.joinCluster({ id: 't', role: 'operator' }, { clusterId: 'sim', node }, 1e15);
+      .services.operations.joinCluster(
+        { id: 't', role: 'operator' },
+        new pb.JoinClusterRequest({ clusterId: 'sim', node }),
+        1e15,
+      );
     expect(await refusal(cluster.finish(asked))).toBe('NOT_PLACEMENT');
   });
 });
 
 const decommission = (nodeId: string) =>
-  ask(cluster, (operations, caller) => operations.decommissionNode(caller, { nodeId }, 1e15));
+  ask(cluster, (operations, caller) =>
+    operations.decommissionNode(caller, new pb.ChangeNodeRequest({ nodeId }), 1e15),
+  );
 
 const isRemoved = (node: string): boolean =>
   cluster.leaderOf(0)?.running.core.view.node(node)?.state === 'removed';
@@ -178,7 +190,11 @@ describe('a node that was removed', () => {
     await cluster.run(60_000);
     expect(isRemoved('n4')).toBe(false); // it may only be slow, and no other node knows which replicas it has
     await ask(cluster, (operations, caller) =>
-      operations.setSettings(caller, { settings: { disconnectedAfterMs: 2_000, downAfterMs: 6_000 } }, 1e15),
+      operations.setSettings(
+        caller,
+        new pb.SetSettingsRequest({ settings: { disconnectedAfterMs: 2_000, downAfterMs: 6_000 } }),
+        1e15,
+      ),
     );
     await cluster.until(() => isRemoved('n4'), 'it is removed once it is down', 120_000);
     void n4.start(); // never resolves, because the node exits first

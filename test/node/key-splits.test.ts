@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import type { KvScanOptions, RailkvClient } from '../../src/client/index.js';
+import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { describeRange } from '../../src/rules/cluster/boundary.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
@@ -158,7 +159,11 @@ describe('a scan', () => {
     const page = async (group: number, from: string) => {
       const { kv } = (await cluster.waitForLeader(group)).services;
       const { pairs, more } = await cluster.finish(
-        kv.scan({ id: 'reader', role: 'reader' }, { routed: { group }, from }, Number.POSITIVE_INFINITY),
+        kv.scan(
+          { id: 'reader', role: 'reader' },
+          new pb.KvScanRequest({ routed: { group }, from }),
+          Number.POSITIVE_INFINITY,
+        ),
       );
       return { keys: pairs?.map(({ key }) => key), more };
     };

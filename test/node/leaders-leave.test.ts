@@ -2,7 +2,9 @@
  * Tests that a group's leader can be moved, be removed or die during a membership change in a sale. Another replica must take
  * over, and nothing may be lost.
  */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { pb } from '../../src/proto/index.js';
 import { askChange, changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
@@ -121,7 +123,9 @@ describe('a leader', () => {
     const leader = await cluster.waitForLeader(group);
     const nodeId = sale.carriers().find((id) => id !== leader.id) ?? '';
     // Turn on maintenance, because the placement driver would otherwise rebalance the leaders.
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     await changeGroup(cluster, group, { transferLeader: { nodeId } });
     await cluster.run(40_000);
     expect((await cluster.waitForLeader(group)).id).toBe(nodeId);

@@ -24,7 +24,11 @@ it('a node that lags behind group 0 names no stations until it has caught up', a
   const stations = (lineEntry().stations ?? []).slice(0, 1).map(({ code }) => code ?? '');
   const ask = async (level: pb.ReadLevel) =>
     PLACEMENT.findStations.responseDeserialize(
-      await behind.services.placement.findStations(OPERATOR, { stations, level }, Number.POSITIVE_INFINITY),
+      await behind.services.placement.findStations(
+        OPERATOR,
+        new pb.FindStationsRequest({ stations, level }),
+        Number.POSITIVE_INFINITY,
+      ),
     );
   const stale = await cluster.finish(ask(pb.ReadLevel.READ_LEVEL_STALE));
   expect(stale.stations[0]?.lines ?? []).toEqual([]);

@@ -168,7 +168,11 @@ it('C4: a marked entry that a new leader replaces gives no point', async () => {
   const command = pb.Command.encode(purchase(cluster.time.nowMs, 'lost')).finish();
   void cluster
     .node('n1')
-    .services.tickets.execute(OPERATOR, { routed: { group }, command }, Number.POSITIVE_INFINITY);
+    .services.tickets.execute(
+      OPERATOR,
+      new pb.ExecuteRequest({ routed: { group }, command }),
+      Number.POSITIVE_INFINITY,
+    );
   await cluster.run(20);
   const late = gate();
   const readLog = client.cluster.readLog.bind(client.cluster);

@@ -25,9 +25,14 @@ async function sale(longEntryBytes: number) {
       command: pb.Command.encode(purchase(nowMs, `order-${sequence}`)).finish(),
     }));
     const caller = { id: 'ann', role: 'operator' } as const;
-    leader.services.tickets.executeBatch(caller, { commands }, leader.clock.wallMs() + 10_000, (outcomes) => {
-      for (const { answer } of outcomes) seats.push(answer?.order?.tickets?.[0]?.seat);
-    });
+    leader.services.tickets.executeBatch(
+      caller,
+      new pb.CommandBatch({ commands }),
+      leader.clock.wallMs() + 10_000,
+      (outcomes) => {
+        for (const { answer } of outcomes) seats.push(answer?.order?.tickets?.[0]?.seat);
+      },
+    );
     await cluster.run(1);
   }
   await cluster.until(() => seats.length === WAVES * BUYERS, 'all are answered');

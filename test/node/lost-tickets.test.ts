@@ -186,10 +186,10 @@ describe('entering a lost ticket', () => {
     const { services } = await cluster.waitForLeader(group);
     const { purchase: plain, ...ids } = purchase(cluster.time.nowMs, 'lost');
     const named = { ...plain, passengers: [{ passengerId: 'p', seat: '1-1C' }] };
-    const request = {
+    const request = new pb.ExecuteRequest({
       routed: { group, lostTicket: true, noPrice: true },
       command: pb.Command.encode({ ...ids, purchase: named }).finish(),
-    };
+    });
     const { failure } = await cluster.finish(
       services.tickets.execute({ id: 'kiosk', role: 'seller' }, request, Infinity),
     );
@@ -224,7 +224,7 @@ it('a restored node sells nothing before it has the state of group 0', async () 
   const { failure } = await cluster.finish(
     services.tickets.execute(
       { id: 'shop', role: 'operator' },
-      { routed: { group, noPrice: true }, command },
+      new pb.ExecuteRequest({ routed: { group, noPrice: true }, command }),
       Infinity,
     ),
   );

@@ -2,8 +2,10 @@
  * Changes the members and the ack quorum of a group during a sale. Nothing may be lost or sold twice, and removed replicas must
  * go.
  */
+
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Reason } from '../../src/proto/errors.js';
+import { pb } from '../../src/proto/index.js';
 import { askChange, changeGroup, move, type WireChange } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
@@ -178,7 +180,9 @@ describe('members of a group', () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     await sale.end();
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     const away = cluster.nodes.find(
       (node) => sale.carriers().includes(node.id) && node !== cluster.leaderOf(group),
     )!;
@@ -193,7 +197,9 @@ describe('members of a group', () => {
   it('that are all new catch up a replica that was down meanwhile', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     const away = cluster.nodes.find(
       (node) => sale.carriers().includes(node.id) && node !== cluster.leaderOf(group),
     )!;
@@ -211,7 +217,9 @@ describe('members of a group', () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     // Turn on maintenance, because the placement driver would otherwise replace the replica before the test does.
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     const node = cluster.nodes.find(
       (each) => sale.carriers().includes(each.id) && each !== cluster.leaderOf(group),
     )!;
@@ -278,7 +286,9 @@ describe('a change', () => {
     const sale = await selling();
     const { group } = sale;
     await sale.end();
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     const leader = await cluster.waitForLeader(group);
     const damaged = cluster.live().find((node) => node !== leader)!;
     damaged.replica(group)?.halt('a test says so');
@@ -310,7 +320,7 @@ describe('a change', () => {
     await expect(
       leader.services.admin.changeGroup(
         { id: 'two', role: 'operator' },
-        { group, addReplica: { nodeId: other } },
+        new pb.ChangeGroupRequest({ group, addReplica: { nodeId: other } }),
         Number.POSITIVE_INFINITY,
       ),
     ).rejects.toMatchObject({ reason: 'CHANGE_PENDING' });

@@ -1,9 +1,11 @@
 /**
  * Tests that buyers on a 3-node cluster are notified, even if the service crashes between sending a message and recording that.
  */
+
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { Contacts } from '../../src/railway/services/contacts.js';
 import type { Channel } from '../../src/railway/services/notifications/channel.js';
@@ -70,7 +72,9 @@ it('a buyer is notified of sales and refunds, and a buyer without a contact leav
   const { contacts, notifications, byMs } = await service('t1');
   const toldOf = async (reference: string): Promise<unknown> => {
     const caller = { id: 'alice', role: 'buyer' } as const;
-    const { messages } = await cluster.finish(notifications.listMessages(caller, { reference }, byMs()));
+    const { messages } = await cluster.finish(
+      notifications.listMessages(caller, new pb.ListMessagesRequest({ reference }), byMs()),
+    );
     return messages?.map(({ revision, state }) => [revision, state]);
   };
   const first = await buy();

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RailkvError, type RunKey } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { DEFAULT_RULES } from '../../src/railway/sales/rules/rules.js';
 import { pageKey } from '../../src/railway/services/orders/list-page.js';
 import { CrashInjector } from '../../src/railway/services/payments/testing/crashing-service.js';
@@ -59,7 +59,7 @@ describe('an order', () => {
     });
     expect((placed.payByMs ?? 0) - (placed.order?.createdMs ?? 0)).toBe(30 * MINUTE);
     expect(stateOf(await done(shop.pay(referenceOf(placed))))).toBe('sold paid');
-    const { orders, next } = await done(shop.orders.list(ALICE, {}, shop.byMs));
+    const { orders, next } = await done(shop.orders.list(ALICE, new pb.ListPlacedRequest({}), shop.byMs));
     expect([orders?.map(stateOf), next]).toEqual([['sold paid'], 0]);
   });
 
@@ -68,7 +68,9 @@ describe('an order', () => {
       const { payByMs = 0, order } = await done(
         shop.place(key, { holdMs, passengers: [{ passengerId: key }] }),
       );
-      await done(shop.orders.cancel(ALICE, { reference: order?.reference ?? '' }, shop.byMs));
+      await done(
+        shop.orders.cancel(ALICE, new pb.GetPlacedRequest({ reference: order?.reference ?? '' }), shop.byMs),
+      );
       return (payByMs ?? 0) - (order?.createdMs ?? 0);
     };
     expect([await waits('k1', 5_000), await waits('k2', HOUR)]).toEqual([5_000, 30 * MINUTE]);
@@ -119,7 +121,7 @@ describe('an order', () => {
       }));
       await done(mortality.live(() => dying.place('k', wish)));
       const placed = await done(shop.place('k', wish));
-      const { orders } = await done(shop.orders.list(caller, {}, shop.byMs));
+      const { orders } = await done(shop.orders.list(caller, new pb.ListPlacedRequest({}), shop.byMs));
       expect([mortality.died, orders?.map(referenceOf)]).toEqual([mortality.died, [referenceOf(placed)]]);
       const { inventory } = await done(shop.railkv.tickets.run(runOf(placed), { read: 'linearizable' }));
       expect(inventory[0]?.held[0]).toBe(at);
@@ -135,7 +137,7 @@ describe('an order', () => {
       nodes.reduce((sum, id) => sum + (cluster.node(id).running.core.orderCounts.byState.get(state) ?? 0), 0);
     const reference = await bought('k1', ['ann', 'bob']);
     await done(shop.place('k1', { passengers: [{ passengerId: 'ann' }, { passengerId: 'bob' }] }));
-    const { payment } = await done(shop.payments.begin(ALICE, { reference }));
+    const { payment } = await done(shop.payments.begin(ALICE, new pb.GetPlacedRequest({ reference })));
     const paid = { payment: payment ?? '', amount: 110_600, currency: 'CNY' };
     await done(shop.railkv.ledger.paid(reference, paid, { buyer: 'alice' }));
     await done(shop.refund(reference, (await done(shop.quote(reference, ['ann']))).back ?? 0, ['ann']));
@@ -159,7 +161,8 @@ describe('an order', () => {
         compareAndSet: () => Promise.reject(new RailkvError('UNKNOWN', 'the write timed out')),
       }),
     }));
-    const listed = async () => (await done(shop.orders.list(ALICE, {}, shop.byMs))).orders?.map(referenceOf);
+    const listed = async () =>
+      (await done(shop.orders.list(ALICE, new pb.ListPlacedRequest({}), shop.byMs))).orders?.map(referenceOf);
     const reference = referenceOf(await done(cut.place('k1')));
     expect(await reasonOf(cut.pay(reference))).toBe('SERVER_BUSY');
     expect([stateOf(await done(shop.get(reference))), await listed()]).toEqual(['held due', []]);
@@ -170,16 +173,21 @@ describe('an order', () => {
   it('is listed when reconciliation finds a payment that the store did not know, but not after an erasure', async () => {
     const operator = { id: 'olga', role: 'operator' } as const;
     const reconcile = async (): Promise<unknown> => {
-      for await (const { done: isDone } of shop.payments.reconcile(operator, {})) if (isDone) break;
-      return (await shop.orders.list(ALICE, {}, shop.byMs)).orders?.map(referenceOf);
+      for await (const { done: isDone } of shop.payments.reconcile(operator, new pb.ReconcileRequest({})))
+        if (isDone) break;
+      return (await shop.orders.list(ALICE, new pb.ListPlacedRequest({}), shop.byMs)).orders?.map(
+        referenceOf,
+      );
     };
     const reference = referenceOf(await done(shop.place('k1')));
     await done(shop.railkv.kv.delete(pageKey('alice', 0)));
     const terms = termsOf({ cluster: 'sim', reference, buyer: 'alice' }, 55_300);
     await done(shop.bank.pay((await done(shop.bank.provider.create(terms, 'k1'))).id));
     expect(await done(reconcile())).toEqual([reference]);
-    await done(shop.orders.eraseBuyer(operator, { buyer: 'alice', force: true }, shop.byMs));
-    await done(shop.payments.begin(ALICE, { reference }));
+    await done(
+      shop.orders.eraseBuyer(operator, new pb.EraseBuyerRequest({ buyer: 'alice', force: true }), shop.byMs),
+    );
+    await done(shop.payments.begin(ALICE, new pb.GetPlacedRequest({ reference })));
     expect(await done(reconcile())).toEqual([]);
   });
 
@@ -197,7 +205,7 @@ describe('an order', () => {
       reason: 'PRICE_CHANGED',
       metadata: { price: '60000', currency: 'CNY' },
     });
-    expect((await done(shop.orders.list(ALICE, {}, shop.byMs))).orders).toEqual([]);
+    expect((await done(shop.orders.list(ALICE, new pb.ListPlacedRequest({}), shop.byMs))).orders).toEqual([]);
   });
 
   it('is accessible only to its buyer, or to a seller who acts for the buyer', async () => {
@@ -233,7 +241,7 @@ describe('limits', () => {
     const both = await done(Promise.allSettled([shop.place('k1'), shop.place('k2')]));
     expect(both.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
     await expect(done(shop.place('k3'))).rejects.toMatchObject({ reason: 'ORDER_LIMIT' });
-    const { orders = [] } = await done(shop.orders.list(ALICE, {}, shop.byMs));
+    const { orders = [] } = await done(shop.orders.list(ALICE, new pb.ListPlacedRequest({}), shop.byMs));
     expect(orders?.map(stateOf)).toEqual(['held due']);
     await done(shop.pay(referenceOf(orders?.[0] ?? {})));
     expect(await reasonOf(shop.place('k3'))).toBe('done');
@@ -242,7 +250,9 @@ describe('limits', () => {
   it('refuse a buyer who has cancelled or not paid three orders today', async () => {
     for (const key of ['k1', 'k2']) {
       const placed = await done(shop.place(key));
-      const cancelled = await done(shop.orders.cancel(ALICE, { reference: referenceOf(placed) }, shop.byMs));
+      const cancelled = await done(
+        shop.orders.cancel(ALICE, new pb.GetPlacedRequest({ reference: referenceOf(placed) }), shop.byMs),
+      );
       expect(cancelled).toMatchObject({ price: 55_300, payByMs: 0, order: { state: 'cancelled' } });
     }
     shop.rules = { ...DEFAULT_RULES, timeToPay: [{ before: 0, time: 1_000 }] };
@@ -299,7 +309,9 @@ describe('a refund', () => {
     shop.clock.offsetMs += 35 * HOUR;
     expect(await reasonOf(shop.quote(reference))).toBe('DEPARTED');
     expect(await reasonOf(shop.refund(reference, 55_300))).toBe('DEPARTED');
-    expect(await reasonOf(shop.orders.cancel(ALICE, { reference }, shop.byMs))).toBe('NOT_A_HOLD');
+    expect(await reasonOf(shop.orders.cancel(ALICE, new pb.GetPlacedRequest({ reference }), shop.byMs))).toBe(
+      'NOT_A_HOLD',
+    );
     expect(await reasonOf(shop.place('k2'))).toBe('DEPARTED');
   });
 });
@@ -310,7 +322,7 @@ it('fares are returned for each class of a journey, and none for an unknown run'
     { run, fromStop: 0, toStop: 3 },
     { run: { ...run, train: 'G9' }, fromStop: 0, toStop: 3 },
   ];
-  expect(await done(shop.orders.fares(ALICE, { journeys }, shop.byMs))).toEqual({
+  expect(await done(shop.orders.fares(ALICE, new pb.FaresRequest({ journeys }), shop.byMs))).toEqual({
     currency: 'CNY',
     journeys: [{ classes: [{ class: 'second', amount: 55_300 }] }, { classes: [] }],
     trial: false,

@@ -172,7 +172,11 @@ describe('a pending outbox task', () => {
     absent.kill();
     const command = pb.Command.encode(purchase(cluster.time.nowMs, 'r', { run: runOf('G1') })).finish();
     const caller = { id: 'alice', role: 'operator' } as const;
-    void leader.services.tickets.execute(caller, { routed: { group }, command }, Number.POSITIVE_INFINITY);
+    void leader.services.tickets.execute(
+      caller,
+      new pb.ExecuteRequest({ routed: { group }, command }),
+      Number.POSITIVE_INFINITY,
+    );
     await cluster.until(() => owedNow() === 1, 'a majority has committed the purchase');
     await cluster.run(1_000);
     for (const node of cluster.live()) {

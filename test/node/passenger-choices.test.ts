@@ -24,7 +24,9 @@ async function start(versions: Versions = VERSIONS): Promise<void> {
 
 function place(key: string, passengers: pb.Passenger.$Properties[], price = 0) {
   const purchaseWithChoices = { run: RUN, toStop: 3, class: 'second', passengers };
-  return shop.finish(shop.orders.place(ALICE, { key, purchaseWithChoices, price }, shop.byMs));
+  return shop.finish(
+    shop.orders.place(ALICE, new pb.PlaceRequest({ key, purchaseWithChoices, price }), shop.byMs),
+  );
 }
 
 const freeSeats = async () =>
@@ -44,7 +46,7 @@ describe('an order with choices', () => {
       infant,
     ];
     const { journeys } = await shop.finish(
-      shop.orders.fares(ALICE, { journeys: [{ run: RUN, toStop: 3 }] }, shop.byMs),
+      shop.orders.fares(ALICE, new pb.FaresRequest({ journeys: [{ run: RUN, toStop: 3 }] }), shop.byMs),
     );
     expect(journeys?.[0]?.classes?.[0]?.reduced).toEqual([
       { kind: 'child', amount: 27_650 },
@@ -86,8 +88,12 @@ describe('an order with choices', () => {
     const reference = placed.order?.reference ?? '';
     expect(placed).toMatchObject({ price: 0, payByMs: 0, order: { state: 'sold' } });
     expect(await place('k1', infant)).toMatchObject({ order: { reference, state: 'sold' } });
-    expect((await shop.finish(shop.orders.list(ALICE, {}, shop.byMs))).orders).toHaveLength(1);
-    await expect(shop.finish(shop.payments.begin(ALICE, { reference }))).rejects.toMatchObject({
+    expect(
+      (await shop.finish(shop.orders.list(ALICE, new pb.ListPlacedRequest(), shop.byMs))).orders,
+    ).toHaveLength(1);
+    await expect(
+      shop.finish(shop.payments.begin(ALICE, new pb.GetPlacedRequest({ reference }))),
+    ).rejects.toMatchObject({
       reason: 'NO_PRICE',
     });
     expect(checked).not.toHaveBeenCalled();

@@ -4,7 +4,7 @@
  */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
 import { ask, OPERATOR } from '../sim/operators.js';
@@ -52,13 +52,19 @@ const whole = (...without: readonly string[]): boolean =>
   ) && ofPlacement() !== undefined;
 
 const settings = (changed: pb.PlacementSettings.$Properties) =>
-  ask(cluster, (operations, caller) => operations.setSettings(caller, { settings: changed }, 1e15));
+  ask(cluster, (operations, caller) =>
+    operations.setSettings(caller, new pb.SetSettingsRequest({ settings: changed }), 1e15),
+  );
 
 const maintenance = (on: boolean) =>
-  ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on }, 1e15));
+  ask(cluster, (operations, caller) =>
+    operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on }), 1e15),
+  );
 
 const decommission = (nodeId: string) =>
-  ask(cluster, (operations, caller) => operations.decommissionNode(caller, { nodeId }, 1e15));
+  ask(cluster, (operations, caller) =>
+    operations.decommissionNode(caller, new pb.ChangeNodeRequest({ nodeId }), 1e15),
+  );
 
 describe('the placement driver', () => {
   it('spreads replicas over nodes that join, to within one', async () => {
@@ -68,7 +74,7 @@ describe('the placement driver', () => {
     await balanced();
     expect([...copies().keys()]).toHaveLength(5);
     const { nodes } = await ask(cluster, (operations) =>
-      operations.listNodes(OPERATOR, {}, Number.POSITIVE_INFINITY),
+      operations.listNodes(OPERATOR, new pb.ListNodesRequest(), Number.POSITIVE_INFINITY),
     );
     expect(nodes?.map(({ replicas }) => replicas)).toEqual([...copies().values()]);
     const why = await ask(cluster, (operations) =>
@@ -117,7 +123,7 @@ describe('the placement driver', () => {
     const own = { nodeId: 'n9', peerAddress: '10.0.0.9:7101', clientAddress: '10.0.0.9:7201' };
     const node = { ...own, labels: { zone: 'z' }, version: 'sim', level: VERSIONS.level, joinId: 'join-n9' };
     await ask(cluster, (operations, caller) =>
-      operations.joinCluster(caller, { clusterId: 'sim', node }, 1e15),
+      operations.joinCluster(caller, new pb.JoinClusterRequest({ clusterId: 'sim', node }), 1e15),
     );
     await cluster.run(10_000);
     expect(ofPlacement()?.view.node('n9')?.health).toBe('disconnected');
@@ -155,7 +161,11 @@ describe('the placement driver', () => {
     await balanced();
     const lost = (reason = 'its disk is gone') =>
       ask(cluster, (operations, caller) =>
-        operations.decommissionNode(caller, { nodeId: 'n1', lost: true, reason }, 1e15),
+        operations.decommissionNode(
+          caller,
+          new pb.ChangeNodeRequest({ nodeId: 'n1', lost: true, reason }),
+          1e15,
+        ),
       );
     await expect(lost()).rejects.toMatchObject({ reason: 'NODE_STATE_CONFLICT' });
     expect(ofPlacement()?.view.node('n1')?.state).toBe('active');
@@ -171,7 +181,9 @@ describe('the placement driver', () => {
     await start(4, 3, 6);
     await cluster.run(5_000);
     const before = copies().get('n1');
-    await ask(cluster, (operations, caller) => operations.drainNode(caller, { nodeId: 'n1' }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.drainNode(caller, new pb.ChangeNodeRequest({ nodeId: 'n1' }), 1e15),
+    );
     const leads = (): number => [...cluster.node('n1').replicas()].filter(({ isLeader }) => isLeader).length;
     await cluster.until(() => leads() === 0 && idle(), 'it leads nothing', 120_000);
     expect(
@@ -179,14 +191,16 @@ describe('the placement driver', () => {
         ?.view.groups()
         .filter(({ replicas }) => replicas.some(({ node }) => node === 'n1')),
     ).toHaveLength(before ?? 0);
-    await ask(cluster, (operations, caller) => operations.undrainNode(caller, { nodeId: 'n1' }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.undrainNode(caller, new pb.ChangeNodeRequest({ nodeId: 'n1' }), 1e15),
+    );
     await cluster.until(() => leads() > 0, 'it leads again', 120_000);
   });
 
   it('shows in a dry run what a node hosts and why it cannot be removed, and changes nothing', async () => {
     await start(6, 3, 2);
     await cluster.run(5_000);
-    const dry = { nodeId: 'n1', dryRun: true };
+    const dry = new pb.ChangeNodeRequest({ nodeId: 'n1', dryRun: true });
     const drained = await ask(cluster, (operations, caller) => operations.drainNode(caller, dry, 1e15));
     expect(drained.arithmetic?.copies).toBe(copies().get('n1'));
     expect(drained.arithmetic?.text?.join(' ')).toContain('continue selling');
@@ -199,11 +213,15 @@ describe('the placement driver', () => {
 
   it('moves nothing in maintenance', async () => {
     await start(5, 3, 8);
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     await cluster.join('n4', { zone: 'd' });
     await cluster.run(15_000);
     expect(copies().get('n4')).toBe(0);
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: false }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: false }), 1e15),
+    );
     await balanced();
   });
 

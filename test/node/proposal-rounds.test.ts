@@ -39,12 +39,17 @@ async function sale(roundMsMax: number, buyers: number) {
     const commands = [{ sequence: 1, routed: { group: groups[at]! }, command: command.finish() }];
     const { services, clock } = leaders[at]!;
     const caller = { id: 'ann', role: 'operator' } as const;
-    services.tickets.executeBatch(caller, { commands }, clock.wallMs() + 10_000, ([outcome]) => {
-      const seat = outcome?.answer?.order?.tickets?.[0]?.seat;
-      if (seat) seats.add(`${at}/${seat}`);
-      answered += 1;
-      buy();
-    });
+    services.tickets.executeBatch(
+      caller,
+      new pb.CommandBatch({ commands }),
+      clock.wallMs() + 10_000,
+      ([outcome]) => {
+        const seat = outcome?.answer?.order?.tickets?.[0]?.seat;
+        if (seat) seats.add(`${at}/${seat}`);
+        answered += 1;
+        buy();
+      },
+    );
   };
   for (let buyer = 0; buyer < buyers; buyer += 1) buy();
   await cluster.until(() => answered === purchases, 'all purchases are answered');

@@ -41,7 +41,9 @@ describe('one key that is sent for two trains at once', () => {
     expect(reasons.toSorted()).toEqual(['REQUEST_ID_REUSED', 'done']);
     expect(await both()).toEqual(reasons);
     expect(await taken()).toEqual(reasons.map((reason) => (reason === 'done' ? 1 : 0)));
-    expect((await cluster.finish(shop.orders.list(ALICE, {}, shop.byMs))).orders).toHaveLength(1);
+    expect(
+      (await cluster.finish(shop.orders.list(ALICE, new pb.ListPlacedRequest(), shop.byMs))).orders,
+    ).toHaveLength(1);
   });
 });
 
@@ -50,7 +52,9 @@ it('concurrent orders of one buyer stop exactly at the limit, and all of them ar
   const reasons = await reasonsOf(Array.from({ length: 40 }, (_, at) => shop.place(`k${at}`)));
   expect(new Set(reasons)).toEqual(new Set(['done', 'ORDER_LIMIT']));
   expect(await taken()).toEqual([15, 0]);
-  expect((await cluster.finish(shop.orders.list(ALICE, {}, shop.byMs))).orders).toHaveLength(15);
+  expect(
+    (await cluster.finish(shop.orders.list(ALICE, new pb.ListPlacedRequest(), shop.byMs))).orders,
+  ).toHaveLength(15);
 });
 
 describe('a spoiled passenger id', () => {
@@ -84,7 +88,7 @@ describe('a spoiled passenger id', () => {
           caller: 'orders',
           seller: '',
           role: 'operator',
-          commands: [{ command: pb.Command.encode(command).finish() }],
+          commands: [new pb.SequencedCommand({ command: pb.Command.encode(command).finish() })],
           deadlineMs: Number.POSITIVE_INFINITY,
           reply,
         }),
@@ -107,7 +111,7 @@ it('only staff may declare a sale without a price, which then works in the sales
   const { services } = await cluster.waitForLeader(group);
   const sell = async (role: CallerRole): Promise<string> => {
     const command = pb.Command.encode(purchase(cluster.time.nowMs, role)).finish();
-    const request = { routed: { group, noPrice: true }, command };
+    const request = new pb.ExecuteRequest({ routed: { group, noPrice: true }, command });
     const { failure } = await cluster.finish(
       services.tickets.execute({ id: role, role }, request, shop.byMs),
     );

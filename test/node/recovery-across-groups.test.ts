@@ -1,5 +1,7 @@
 /** Tests recoveries whose survivor is older than what other groups, group 0 and clients know. */
+
 import { afterEach, describe, expect, it } from 'vitest';
+import { pb } from '../../src/proto/index.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { ClusterOptions, SimNode } from '../sim/cluster.js';
 import { importRuns, offerOf } from '../sim/disasters/timetable.js';
@@ -22,7 +24,11 @@ async function loseDuringSplit({ cluster, parent }: SplitDisaster, key: string) 
   const leader = await cluster.waitForLeader(parent);
   const last = leader.replica(parent)?.raft.lastIndex ?? 0;
   leader.services.admin
-    .changeGroup(OPERATOR, { group: parent, splitGroup: { key: at(key) } }, Infinity)
+    .changeGroup(
+      OPERATOR,
+      new pb.ChangeGroupRequest({ group: parent, splitGroup: { key: at(key) } }),
+      Infinity,
+    )
     .catch(() => {});
   await cluster.until(() => (leader.replica(parent)?.raft.lastIndex ?? 0) > last, 'the split is proposed');
   const others = cluster.live().filter((node) => node !== leader && node.replica(parent));

@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { differences } from '../../src/ops/recovery/plan-differences.js';
+import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
@@ -113,14 +114,14 @@ describe('a plan', () => {
     free.store.stalledUntilMs = cluster.time.nowMs + 2_500;
     const given = free.services.admin.recover(
       OPERATOR,
-      {
+      new pb.RecoverRequest({
         clusterId,
         recoveryEpoch,
         recoveryId,
         planFormat: 1,
         lostNodes: [...lost],
         replicas,
-      },
+      }),
       Number.POSITIVE_INFINITY,
     );
     await cluster.run(100);

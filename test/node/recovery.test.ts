@@ -2,9 +2,11 @@
  * Tests recovery from permanently lost quorum. Groups continue from the survivor with the most advanced log, and keep the
  * guarantee of their ack quorum.
  */
+
 import { afterEach, describe, expect, it } from 'vitest';
 import { applyToStores, surveyStores } from '../../src/ops/recovery/offline.js';
 import { planRecovery } from '../../src/ops/recovery/plan.js';
+import { pb } from '../../src/proto/index.js';
 import { replicaId } from '../../src/raft/ids.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { NodeStore } from '../../src/store/node-store.js';
@@ -106,7 +108,9 @@ describe('a line that lost two of three disks', () => {
     const lost = lose(...others);
     await cluster.run(5_000);
     const settings = { disconnectedAfterMs: 2_000, downAfterMs: 6_000 };
-    await ask(cluster, (operations, caller) => operations.setSettings(caller, { settings }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setSettings(caller, new pb.SetSettingsRequest({ settings }), 1e15),
+    );
     const plan = await planned(cluster, lost);
     await apply(cluster, plan);
     await sale.expectVerified(plan);
@@ -187,7 +191,9 @@ describe('a line that lost two of three disks', () => {
   it('keeps the most advanced log, and the other replica keeps its data until it is replaced', async () => {
     await withTrain({ nodes: 5, replicas: 5, ackQuorum: 3 });
     // Turn on maintenance, because the placement driver would otherwise replace the replica with the shorter log.
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     await sale.buy(2);
     const leader = cluster.leaderOf(group)!;
     const [behind, ahead, ...rest] = cluster.live().filter((node) => node !== leader);
@@ -239,11 +245,11 @@ describe('a node that joined after a recovery', () => {
     expect(neighbours.recoveries).toEqual([{ epoch: 1, id: plan.recoveryId, lostNodes: lost }]);
     expect(joined.running.core.store.recoveries.size).toBe(0);
     const { clusterId, nodeId: toNodeId } = config;
-    const from = (nodeId: string) => ({ clusterId, nodeId, toNodeId });
+    const from = (nodeId: string) => new pb.Hello({ clusterId, nodeId, toNodeId });
     expect(neighbours.checkHello(from(lost[0]!))?.reason).toBe('NODE_LOST');
     const [peer] = cluster.live();
     const apart = { recoveries: [{ recoveryEpoch: 1, recoveryId: 'another' }] };
-    const refusal = neighbours.checkHello({ ...from(peer!.id), ...apart });
+    const refusal = neighbours.checkHello(new pb.Hello({ ...from(peer!.id), ...apart }));
     expect(refusal?.reason).toBe('RECOVERED_APART');
     expect(refusal?.message).toContain('Decide which half to keep');
   });
@@ -266,7 +272,7 @@ describe('placement that was recovered', () => {
       cluster.finish(
         leads.services.placement.registerLines(
           { id: 'tests', role: 'operator' },
-          { lines: [lineEntry()] },
+          new pb.RegisterLinesRequest({ lines: [lineEntry()] }),
           Infinity,
         ),
       );

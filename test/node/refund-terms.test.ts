@@ -4,7 +4,7 @@
  */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Order } from '../../src/client/index.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -78,7 +78,11 @@ describe('a ticket', () => {
 describe('a refund in full', () => {
   const inFull = (reference: string, request: pb.RefundInFullRequest.$Properties) =>
     shop.finish(
-      shop.orders.refundInFull(STAFF, { reference, buyer: ALICE.id, reason: 'late', ...request }, shop.byMs),
+      shop.orders.refundInFull(
+        STAFF,
+        new pb.RefundInFullRequest({ reference, buyer: ALICE.id, reason: 'late', ...request }),
+        shop.byMs,
+      ),
     );
 
   it('returns the whole fare of each ticket once, also after departure', async () => {

@@ -1,7 +1,7 @@
 /** Saves a snapshot during a sale and restores it as a new cluster, which must have every sale acknowledged before the save. */
 
 import { afterEach, expect, it } from 'vitest';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { replicaId } from '../../src/raft/ids.js';
 import { restoreKey } from '../../src/rules/cluster/restore-record.js';
@@ -42,7 +42,10 @@ async function save(group: number): Promise<Buffer> {
   const { admin } = cluster.live().find((node) => node.replica(group) !== undefined)!.services;
   const parts: Uint8Array[] = [SNAPSHOT_FILE_MARK];
   const all = async (): Promise<void> => {
-    for await (const chunk of checkedChunks(group, admin.scanReplica({ group, confirmed: true })))
+    for await (const chunk of checkedChunks(
+      group,
+      admin.scanReplica(new pb.ScanReplicaRequest({ group, confirmed: true })),
+    ))
       parts.push(encodeFrame(chunk));
   };
   await cluster.finish(all());
@@ -173,7 +176,7 @@ it('a new cluster has every sale acknowledged before the save, keeps selling, an
   expect(meta.applied.index).toBeGreaterThanOrEqual(saved.applied.index);
   for (const [id, seat] of seats) {
     const order = { run: RUN, orderId: id };
-    const request = { routed: { group: line }, order, read: { level: 2 } };
+    const request = new pb.GetOrderRequest({ routed: { group: line }, order, read: { level: 2 } });
     const found = await next.finish(
       leader.services.tickets.getOrder({ id: 'tests', role: 'operator' }, request, Number.POSITIVE_INFINITY),
     );

@@ -45,7 +45,9 @@ async function admit(...buyers: string[]): Promise<void> {
 async function enter(...buyers: string[]): Promise<void> {
   for (const { rooms } of [a, b]) rooms.start();
   for (const id of buyers) {
-    const { pass } = await cluster.finish(a.rooms.join({ id, role: 'buyer' }, { room: 'spring' }));
+    const { pass } = await cluster.finish(
+      a.rooms.join({ id, role: 'buyer' }, new pb.JoinRoomRequest({ room: 'spring' })),
+    );
     passes.set(id, pass ?? '');
   }
 }
@@ -65,7 +67,11 @@ const outcome = (...given: Parameters<typeof place>): Promise<string> =>
   cluster.finish(stateOf(place(...given)));
 const cancel = (id: string, key: string) =>
   cluster.finish(
-    a.orders.cancel({ id, role: 'buyer' }, { reference: `jinghu/G1/${G1.date}/${key}` }, a.byMs),
+    a.orders.cancel(
+      { id, role: 'buyer' },
+      new pb.GetPlacedRequest({ reference: `jinghu/G1/${G1.date}/${key}` }),
+      a.byMs,
+    ),
   );
 
 const direct = (passenger: string, run = G1) => ({
@@ -126,7 +132,9 @@ describe('the order service', () => {
   it('refuses an order before its turn, and accepts the same key afterwards', async () => {
     await createRoom(5_000);
     a.rooms.start();
-    const { pass } = await cluster.finish(a.rooms.join({ id: 'alice', role: 'buyer' }, { room: 'spring' }));
+    const { pass } = await cluster.finish(
+      a.rooms.join({ id: 'alice', role: 'buyer' }, new pb.JoinRoomRequest({ room: 'spring' })),
+    );
     const over = { pass: pass ?? '', keyUse: OPEN };
     expect(await outcome(a, 'alice', 'k1', over)).toBe('NOT_YOUR_TURN');
     expect(await outcome(a, 'alice', 'k2', { run: OTHER_DATE })).toBe('held');

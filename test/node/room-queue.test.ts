@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { passStanding, RailkvError, type Room, type RoomSettings } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { sleep } from '../../src/env/sleep.js';
+import { pb } from '../../src/proto/index.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { CLEAN_UP_AFTER_MS, Rooms, type RoomsStore } from '../../src/railway/services/rooms/rooms.js';
 import { orUnavailable } from '../../src/railway/services/rooms/unavailable.js';
@@ -102,14 +103,14 @@ class Scene {
   }
 
   async room(at = this.b): Promise<Room> {
-    const { rooms } = await this.finish(at.list(buyer('reader'), {}));
+    const { rooms } = await this.finish(at.list(buyer('reader'), new pb.ListRoomsRequest({})));
     return roomFromWire(rooms?.[0] ?? {});
   }
 
   /** Lets the buyers `PREFIX0`, `PREFIX1` and so on join at the same moment. */
   async join(prefix: string, count: number, at = [this.a, this.b]): Promise<string[]> {
     const joins = Array.from({ length: count }, (_, index) =>
-      at[index % at.length]!.join(buyer(`${prefix}${index}`), { room: 'spring' }),
+      at[index % at.length]!.join(buyer(`${prefix}${index}`), new pb.JoinRoomRequest({ room: 'spring' })),
     );
     return (await this.finish(Promise.all(joins))).map(({ pass }) => pass ?? '');
   }
@@ -120,7 +121,7 @@ class Scene {
       buyer(name),
       name,
       { ...WANTED, departureDay: WANTED.run.date },
-      { pass: pass ?? '' },
+      { pass: pass ?? '', passes: [] },
     );
     return this.finish(admitting).then(
       () => 'admitted',
@@ -236,7 +237,7 @@ describe('a pass', () => {
   it('has one place however often its buyer joins early, and no better one after the opening', async () => {
     const scene = new Scene();
     await scene.join('other', 500);
-    const join = (at: Rooms) => at.join(buyer('script'), { room: 'spring' });
+    const join = (at: Rooms) => at.join(buyer('script'), new pb.JoinRoomRequest({ room: 'spring' }));
     const joins = Array.from({ length: 1_000 }, (_, at) => join(at % 2 === 0 ? scene.a : scene.b));
     const passes = (await scene.finish(Promise.all(joins))).map(({ pass }) => pass ?? '');
     await scene.time.runUntil(OPENS_AFTER_MS);
@@ -276,7 +277,9 @@ describe('a pass', () => {
     restored.rooms = [{ ...restored.rooms[0]!, serial: 8 }];
     await restored.run(2_000);
     expect(await restored.admit(restored.a, 'lost599', pass)).toBe('PASS_REQUIRED');
-    const again = await restored.finish(restored.a.join(buyer('lost599'), { room: 'spring' }));
+    const again = await restored.finish(
+      restored.a.join(buyer('lost599'), new pb.JoinRoomRequest({ room: 'spring' })),
+    );
     expect(await restored.admit(restored.a, 'lost599', again.pass ?? '')).toBe('admitted');
   });
 

@@ -3,6 +3,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
 import { askStatus } from '../../src/health/status.js';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { daysBetween } from '../../src/rules/dates.js';
@@ -67,7 +68,8 @@ async function restart(): Promise<void> {
 it('keeps a pass through a postponement, an extension, a restart and a pause beyond the end', async () => {
   await start();
   await railkv(`${CREATE} --opens +30s --for 10s`);
-  const pass = (await cluster.finish(shop.rooms.join(caller, { room: 'spring' }))).pass ?? '';
+  const pass =
+    (await cluster.finish(shop.rooms.join(caller, new pb.JoinRoomRequest({ room: 'spring' })))).pass ?? '';
   expect(await railkv('room postpone spring --opens +40s')).toContain('postponed waiting room');
   await railkv('room extend spring --by 10s', 'y');
   expect(await railkv('room pause spring')).toContain('after 20.0 s of further admission');

@@ -1,7 +1,9 @@
 /** Tests that a recovery continues from a discarded replica if the replica that the last one has chosen is lost too. */
+
 import { afterEach, expect, it, vi } from 'vitest';
 import { recoveryToWire } from '../../src/client/admin/cluster.js';
 import { ordersOf } from '../../src/ops/recovery/carry-out.js';
+import { pb } from '../../src/proto/index.js';
 import type { SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { planned, recoverDirectories } from '../sim/recover.js';
@@ -37,7 +39,9 @@ async function firstRecovery(takesOver: boolean): Promise<[SimNode, SimNode]> {
   const { giveUp, takeOver } = ordersOf(plan);
   for (const { node, request } of takesOver ? [...giveUp, ...takeOver] : giveUp)
     await cluster.finish(
-      cluster.node(node).services.admin.recover(OPERATOR, recoveryToWire(request), Infinity),
+      cluster
+        .node(node)
+        .services.admin.recover(OPERATOR, new pb.RecoverRequest(recoveryToWire(request)), Infinity),
     );
   const chosen = cluster.node(plan.groups.find(({ group }) => group === parent)!.survivor.node);
   return [chosen, cluster.live().find((node) => node !== chosen)!];
@@ -101,7 +105,11 @@ it('a discarded replica with a split that it has not applied keeps both halves',
   const [follower, ...doomed] = cluster.nodes.filter((node) => node !== leader);
   const last = leader.replica(parent)!.raft.lastIndex;
   leader.services.admin
-    .changeGroup(OPERATOR, { group: parent, splitGroup: { key: at('G5') } }, Infinity)
+    .changeGroup(
+      OPERATOR,
+      new pb.ChangeGroupRequest({ group: parent, splitGroup: { key: at('G5') } }),
+      Infinity,
+    )
     .catch(() => {});
   await cluster.until(() => leader.replica(parent)!.raft.lastIndex > last, 'the split is proposed');
   await lose(...doomed);

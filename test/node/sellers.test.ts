@@ -43,7 +43,11 @@ const reasonOf = ({ answer, failure }: pb.Outcome.$Properties): string =>
 /** Reads an order from the leader as the given caller. Returns its state, or the reason of the rejection. */
 async function look(orderId: string, { caller, role, buyer }: Who): Promise<string> {
   const { services } = await cluster.waitForLeader(group);
-  const request = { routed: { group, buyer: buyer ?? '' }, order: { run: RUN, orderId }, read: { level: 2 } };
+  const request = new pb.GetOrderRequest({
+    routed: { group, buyer: buyer ?? '' },
+    order: { run: RUN, orderId },
+    read: { level: 2 },
+  });
   try {
     const asked = services.tickets.getOrder({ id: caller, role }, request, Number.POSITIVE_INFINITY);
     return (await cluster.finish(asked)).order?.state ?? '';
@@ -108,7 +112,7 @@ describe('a seller', () => {
     const outcomes: pb.Outcome.$Properties[] = [];
     services.tickets.executeBatch(
       { id: 'kiosk-7', role: 'seller' },
-      { commands: [item(1, 'alice'), item(2, 'bob'), item(3, ''), item(4, 'alice')] },
+      new pb.CommandBatch({ commands: [item(1, 'alice'), item(2, 'bob'), item(3, ''), item(4, 'alice')] }),
       clock.wallMs() + 5_000,
       (part) => outcomes.push(...part),
     );
@@ -144,7 +148,11 @@ describe('an agency', () => {
     const { services } = await cluster.waitForLeader(0);
     const settings = { sales: pb.SalesMode.SALES_MODE_PAID, trustedAgencies: { names: ['south'] } };
     await cluster.finish(
-      services.operations.setSettings({ id: 'olga', role: 'operator' }, { settings }, Infinity),
+      services.operations.setSettings(
+        { id: 'olga', role: 'operator' },
+        new pb.SetSettingsRequest({ settings }),
+        Infinity,
+      ),
     );
     await cluster.run(5_000);
   };
@@ -178,7 +186,9 @@ describe('an agency', () => {
     const { services } = await cluster.waitForLeader(0);
     const operator = { id: 'olga', role: 'operator' } as const;
     const set = (settings: pb.PlacementSettings.$Properties) =>
-      cluster.finish(services.operations.setSettings(operator, { settings }, Infinity));
+      cluster.finish(
+        services.operations.setSettings(operator, new pb.SetSettingsRequest({ settings }), Infinity),
+      );
     await set({ sales: pb.SalesMode.SALES_MODE_PAID });
     await cluster.run(120_000); // the checkpoint of group 0 has no list
     await set({ trustedAgencies: { names: ['south'] } });
@@ -195,7 +205,10 @@ describe('an agency', () => {
     await onSale();
     await hold('o-1', { caller: 'orders', role: 'service', buyer: 'railkv:north:1001' });
     const { services } = await cluster.waitForLeader(group);
-    const request = { routed: { group, buyer: '1001' }, order: { run: RUN, orderId: 'o-1' } };
+    const request = new pb.GetOrderRequest({
+      routed: { group, buyer: '1001' },
+      order: { run: RUN, orderId: 'o-1' },
+    });
     const asked = services.tickets.getOrder({ id: 'north', role: 'agency' }, request, Infinity);
     expect((await cluster.finish(asked)).order?.soldBy).toBe('agency:north');
   });
@@ -207,7 +220,11 @@ describe('an agency', () => {
     const { services } = await cluster.waitForLeader(group);
     const pages: pb.ListOrdersResponse.$Properties[] = [];
     do {
-      const request = { routed: { group }, run: RUN, after: pages.at(-1)?.next ?? null };
+      const request = new pb.ListOrdersRequest({
+        routed: { group },
+        run: RUN,
+        after: pages.at(-1)?.next ?? null,
+      });
       pages.push(
         await cluster.finish(services.tickets.listOrders({ id: 'north', role: 'agency' }, request, Infinity)),
       );
@@ -244,7 +261,7 @@ describe('a command', () => {
     for (const [at, command] of [...disguised, closing].entries()) {
       const asked = services.tickets.execute(
         { id: 'olga', role: 'operator' },
-        { routed: { group }, command },
+        new pb.ExecuteRequest({ routed: { group }, command }),
         clock.wallMs() + 5_000,
       );
       const expected = at < disguised.length ? 'INVALID_REQUEST' : 'done';
@@ -281,7 +298,7 @@ describe('a buyer', () => {
     await cluster.finish(
       services.operations.setSettings(
         { id: 'olga', role: 'operator' },
-        { settings: { sales: pb.SalesMode.SALES_MODE_PAID } },
+        new pb.SetSettingsRequest({ settings: { sales: pb.SalesMode.SALES_MODE_PAID } }),
         Infinity,
       ),
     );

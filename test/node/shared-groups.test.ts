@@ -1,7 +1,9 @@
 /** Tests lines that share a group, through the SDK and the CLI. */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
+import { pb } from '../../src/proto/index.js';
 import { describeRange } from '../../src/rules/cluster/boundary.js';
 import { keyAfterLine } from '../../src/rules/cluster/line-ranges.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -128,7 +130,11 @@ describe('a line inside a shared range', () => {
   const listRuns = (node: string, line: string): Promise<string> =>
     cluster
       .node(node)
-      .services.tickets.listRuns(OPERATOR, { routed: { group: GROUP }, line }, Infinity)
+      .services.tickets.listRuns(
+        OPERATOR,
+        new pb.ListRunsRequest({ routed: { group: GROUP }, line }),
+        Infinity,
+      )
       .then(() => 'ok', reasonOf);
 
   it('is looked up in shared calls by a node without group 0, which remembers a hit', async () => {

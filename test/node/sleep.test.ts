@@ -1,5 +1,7 @@
 /** Tests that groups quiesce although a node is down for a long time, and that nothing is lost when it returns. */
+
 import { afterEach, describe, expect, it } from 'vitest';
+import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
@@ -109,7 +111,9 @@ describe('a group with a dead replica', () => {
 describe('a group with an unresponsive replica on a live node', () => {
   async function withMaintenance(nodes: number): Promise<void> {
     ({ cluster, group } = await trainOnSale({ nodes }));
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
   }
 
   it('keeps contacting a replica that could not start for minutes, until it starts', async () => {

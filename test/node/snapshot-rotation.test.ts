@@ -18,7 +18,9 @@ beforeAll(async () => {
   const { cluster, group } = await trainOnSale({ nodes: 1, ackQuorum: 1 });
   const scan = async (id: number): Promise<void> => {
     const found: pb.SnapshotChunk[] = [];
-    for await (const chunk of cluster.node('n1').services.admin.scanReplica({ group: id, confirmed: true }))
+    for await (const chunk of cluster
+      .node('n1')
+      .services.admin.scanReplica(new pb.ScanReplicaRequest({ group: id, confirmed: true })))
       found.push(new pb.SnapshotChunk(chunk));
     chunks.set(id, found);
   };

@@ -158,7 +158,9 @@ describe('a retry', () => {
     await outcome(place(dying, 'alice', NEW));
     expect(await outcome(place(shop, 'late', NEW))).toBe('SOLD_OUT');
     expect(await outcome(place(shop, 'alice', SETTLED))).toBe('held');
-    const { orders } = await cluster.finish(shop.orders.list({ id: 'alice', role: 'buyer' }, {}, shop.byMs));
+    const { orders } = await cluster.finish(
+      shop.orders.list({ id: 'alice', role: 'buyer' }, new pb.ListPlacedRequest(), shop.byMs),
+    );
     expect(orders).toHaveLength(1);
   });
 

@@ -1,9 +1,11 @@
 /**
  * Splits a group during a sale. No purchase may fail, no key may belong to two groups, and the seats of the halves must add up.
  */
+
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { RailkvError } from '../../src/proto/errors.js';
+import { pb } from '../../src/proto/index.js';
 import { plainKey, runKey, trainKey } from '../../src/proto/keys.js';
 import type { Message } from '../../src/raft/message.js';
 import { formatDigest } from '../../src/store/state/digest.js';
@@ -85,7 +87,7 @@ describe('a split', () => {
     const read = (train: string) => cluster.finish(client.tickets.run(runOf(train), { read: 'stale' }));
     await read('G5');
     const { view } = cluster.nodes[0]!.running.core;
-    const before = view.routes({}, () => 0);
+    const before = view.routes(new pb.GetRoutesRequest(), () => 0);
     const frozen = vi.spyOn(Object.getPrototypeOf(view), 'routes').mockReturnValue(before);
     onTestFinished(() => frozen.mockRestore());
     deafen(cluster.nodes.find((node) => node !== cluster.leaderOf(group))!, group);
@@ -203,7 +205,7 @@ describe('a split', () => {
     await expect(
       leader.services.admin.changeGroup(
         { id: 'operator', role: 'operator' },
-        { group, splitGroup: { key: at('G5') } },
+        new pb.ChangeGroupRequest({ group, splitGroup: { key: at('G5') } }),
         Number.POSITIVE_INFINITY,
       ),
     ).rejects.toMatchObject({ reason: 'CHANGE_PENDING' });
@@ -328,7 +330,9 @@ describe('a split', () => {
     const made = await onSale({ nodes: 4 });
     cluster = made.cluster;
     // Turn on maintenance, because the placement driver would otherwise replace the stale replica.
-    await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
+    await ask(cluster, (operations, caller) =>
+      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+    );
     const { group } = made;
     const stale = cluster
       .live()

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { BarcodeVerifier, type Order } from '../../src/client/index.js';
 import { ensureBarcodeKey, newBarcodeKey } from '../../src/ops/local-cluster/barcode-key.js';
+import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { DAY_MS } from '../../src/rules/dates.js';
@@ -61,7 +62,9 @@ async function paid(key: string, ...ids: string[]): Promise<{ reference: string;
 }
 
 async function codesOf(reference: string): Promise<string[]> {
-  const { barcodes } = await cluster.finish(shop.orders.get(ALICE, { reference, barcodes: true }, shop.byMs));
+  const { barcodes } = await cluster.finish(
+    shop.orders.get(ALICE, new pb.GetPlacedRequest({ reference, barcodes: true }), shop.byMs),
+  );
   return (barcodes ?? []).map(({ code }) => code ?? '');
 }
 

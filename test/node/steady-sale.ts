@@ -70,7 +70,11 @@ export class SteadySale {
       this.#take(outcome);
     };
     leader.services.tickets
-      .execute({ id: 'tests', role: 'operator' }, { routed, command }, leader.clock.wallMs() + 1_500)
+      .execute(
+        { id: 'tests', role: 'operator' },
+        new pb.ExecuteRequest({ routed, command }),
+        leader.clock.wallMs() + 1_500,
+      )
       .then(end, (error: unknown) => {
         this.#wrong = String(error);
       });

@@ -1,5 +1,7 @@
 /** Tests a joint configuration that is stuck because the node of an incoming voter is permanently lost. */
+
 import { afterEach, expect, it } from 'vitest';
+import { pb } from '../../src/proto/index.js';
 import { askChange } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
@@ -14,7 +16,9 @@ it('a stuck joint configuration is left once the lost node counts as down, and i
   ({ cluster } = sale);
   const { group } = sale;
   const settings = { disconnectedAfterMs: 2_000, downAfterMs: 6_000 };
-  await ask(cluster, (operations, caller) => operations.setSettings(caller, { settings }, 1e15));
+  await ask(cluster, (operations, caller) =>
+    operations.setSettings(caller, new pb.SetSettingsRequest({ settings }), 1e15),
+  );
   await sale.buy(2);
   const leader = await cluster.waitForLeader(group);
   const gone = sale.carriers().find((node) => node !== leader && node !== cluster.leaderOf(0))!;

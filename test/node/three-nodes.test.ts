@@ -1,6 +1,6 @@
 /** Tests the basics on three whole nodes: elections, publishing, buying, and the loss and return of a node. */
 import { afterEach, describe, expect, it } from 'vitest';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { LINE, lineEntry, purchase, RUN } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -226,7 +226,7 @@ describe('three nodes', () => {
     const outcome = await cluster.finish(
       other.services.tickets.execute(
         { id: 'tests', role: 'operator' },
-        { routed: { group } },
+        new pb.ExecuteRequest({ routed: { group } }),
         Number.POSITIVE_INFINITY,
       ),
     );

@@ -58,7 +58,7 @@ it('a node that is cut off reads keys and orders only if the caller asks for a s
     cluster.finish(
       node.services.kv.get(
         OPERATOR,
-        { routed: { group: PLAIN_GROUP }, key: 'k', read },
+        new pb.KvGetRequest({ routed: { group: PLAIN_GROUP }, key: 'k', read }),
         node.clock.wallMs() + 2_000,
       ),
     );

@@ -1,7 +1,7 @@
 /** Tests reconciliation after the restore of a snapshot that saved a secondary's group after its sale, and its primary's group before. */
 import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
 import { returnedBy } from '../../src/railway/services/payments/refund-coverage.js';
 import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
@@ -107,7 +107,7 @@ async function restoredService(sale: Sale, [, amount, refunded, , snapshot]: Sce
   });
   const reconcile = async (onlyLook: boolean): Promise<pb.Difference.$Properties[]> => {
     const found: pb.Difference.$Properties[] = [];
-    for await (const { differences } of service.reconcile(OPERATOR, { onlyLook }))
+    for await (const { differences } of service.reconcile(OPERATOR, new pb.ReconcileRequest({ onlyLook })))
       found.push(...(differences ?? []));
     return found;
   };
@@ -146,7 +146,8 @@ describe('after the restore of a sold secondary whose primary has not paid for i
       const world = await World.open(...RIGS.find(([name]) => name === 'sandbox')!);
       const check = async (sale: Sale): Promise<void> => {
         const { service, reconcile } = await restoredService(sale, SCENARIOS[1]!);
-        const listed = async () => (await service.listDifferences(OPERATOR, {})).differences ?? [];
+        const listed = async () =>
+          (await service.listDifferences(OPERATOR, new pb.ListDifferencesRequest())).differences ?? [];
         const list = vi.spyOn(world.bank.provider, 'list').mockImplementation(async function* () {});
         expect(await reconcile(false)).toMatchObject([{ reference: sale.reference('b'), mended: false }]);
         const open = await listed();

@@ -1,5 +1,7 @@
 /** Tests that a node reports a line as unknown only if group 0 confirms that. */
+
 import { expect, it, onTestFinished } from 'vitest';
+import { pb } from '../../src/proto/index.js';
 import { fromLatin1 } from '../../src/store/latin1.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
 import { changeGroup, move } from '../sim/change-group.js';
@@ -20,11 +22,19 @@ it('a node that lags behind group 0 never denies a registered line, and still se
     cluster.nodes.map(({ id }) => id),
   );
   await cluster.finish(
-    leader.services.placement.registerLines(OPERATOR, { lines: [lineEntry('new')] }, Infinity),
+    leader.services.placement.registerLines(
+      OPERATOR,
+      new pb.RegisterLinesRequest({ lines: [lineEntry('new')] }),
+      Infinity,
+    ),
   );
   const routesOf = async (line: string) => {
     const keys = [fromLatin1(runBucket(line, 'G1', '2026-12-20'))];
-    const asked = behind.services.placement.getRoutes(OPERATOR, { keys }, behind.clock.wallMs() + 10_000);
+    const asked = behind.services.placement.getRoutes(
+      OPERATOR,
+      new pb.GetRoutesRequest({ keys }),
+      behind.clock.wallMs() + 10_000,
+    );
     return (await cluster.finish(asked)).routes;
   };
   await expect(routesOf('new')).rejects.toMatchObject({ reason: 'NO_LEADER' });

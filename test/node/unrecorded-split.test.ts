@@ -1,7 +1,9 @@
 /** A client must keep using both halves of a split that the placement driver has not recorded, as a new client would. */
+
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import { SimClientTransport } from '../sim/client-transport.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -30,7 +32,7 @@ beforeEach(async () => {
   client = await cluster.finish(connectOver(new SimClientTransport(cluster), env, options));
   await cluster.run(500);
   const { view } = cluster.nodes[0]!.running.core;
-  const before = view.routes({}, () => 0);
+  const before = view.routes(new pb.GetRoutesRequest(), () => 0);
   vi.spyOn(Object.getPrototypeOf(view), 'routes').mockReturnValue(before);
   await changeGroup(cluster, made.group, { splitGroup: { key: at('G5') } });
   for (const train of TRAINS) await buy(train, 'first');

@@ -2,7 +2,9 @@
  * Tests a rolling upgrade. The cluster keeps selling, enables a new feature only when every node supports it, and then refuses
  * downgrades.
  */
+
 import { afterEach, describe, expect, it } from 'vitest';
+import { pb } from '../../src/proto/index.js';
 import { ENTRY_FORMAT_MAX, FLOOR_LEVEL, VERSIONS, type Versions } from '../../src/proto/versions.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -171,7 +173,7 @@ describe('a process that an upgrade has left behind', () => {
     const { cluster: made } = await onSale();
     cluster = made;
     const { versions, view } = cluster.node('n1').running.core;
-    const hello = { nodeId: 'n2', protocolMin: 8, protocolMax: 9, level: 40, version: '9.0' };
+    const hello = new pb.Hello({ nodeId: 'n2', protocolMin: 8, protocolMax: 9, level: 40, version: '9.0' });
     const refusal = versions.check(hello, view);
     expect(refusal?.reason).toBe('PROTOCOL');
     expect(refusal?.message).toBe(

@@ -47,7 +47,7 @@ async function failureOfPurchase(node: SimNode): Promise<string | null | undefin
   const command = pb.Command.encode(purchase(cluster.time.nowMs, 'direct', { run: RUN })).finish();
   const sent = node.services.tickets.execute(
     OPERATOR,
-    { routed: { group }, command },
+    new pb.ExecuteRequest({ routed: { group }, command }),
     node.clock.wallMs() + 5_000,
   );
   return (await cluster.finish(sent)).failure?.reason;

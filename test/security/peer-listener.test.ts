@@ -3,7 +3,7 @@ import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { testEnv } from '../../src/edge/grpc/testing.js';
 import type { Env } from '../../src/env/env.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { PEER } from '../../src/proto/services.js';
 import type { HelloRefusal } from '../../src/server/peer-transport.js';
 import { GrpcPeerTransport } from '../../src/server/transport/grpc-peer-transport.js';
@@ -114,10 +114,12 @@ describe.each(PKIS)('nodes with certificates of %s', (_name, Authority) => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b);
     await until(() => a.connected);
-    expect(a.transport.send('n2', { heartbeat: { sequence: 4 } })).toBe(true);
+    expect(a.transport.send('n2', new pb.PeerFrame({ heartbeat: { sequence: 4 } }))).toBe(true);
     await until(() => b.frames.length === 1);
     expect(b.frames[0]?.from).toBe('n1');
-    expect(await a.transport.pullPlacement('n2', {})).toMatchObject({ revision: 7 });
+    expect(await a.transport.pullPlacement('n2', new pb.PullPlacementRequest())).toMatchObject({
+      revision: 7,
+    });
   });
 
   it('refuse a peer whose claimed id differs from its certificate, and send it the reason', async () => {
@@ -130,7 +132,9 @@ describe.each(PKIS)('nodes with certificates of %s', (_name, Authority) => {
         'the peer claims to be node n3, but its certificate belongs to node n1 of cluster main',
       ),
     });
-    await expect(liar.transport.pullPlacement('n2', {})).rejects.toMatchObject({ reason: 'PEER_REFUSED' });
+    await expect(liar.transport.pullPlacement('n2', new pb.PullPlacementRequest())).rejects.toMatchObject({
+      reason: 'PEER_REFUSED',
+    });
   });
 
   it('connect only to the intended node, and not to another node at its address', async () => {
@@ -149,7 +153,7 @@ describe.each(PKIS)('nodes with certificates of %s', (_name, Authority) => {
     const renewed = new Authority('main').node('n1').node('n2');
     const both = `${main.read('peer-ca.crt')}${renewed.read('peer-ca.crt')}`;
     for (const node of [a, b]) node.tls.replace({ ...renewed.tls('peer-ca', `${node.id}.peer`), ca: both });
-    a.transport.send('n2', { heartbeat: { sequence: 1 } });
+    a.transport.send('n2', new pb.PeerFrame({ heartbeat: { sequence: 1 } }));
     await until(() => b.frames.length === 1);
     expect(a.connected).toBe(true);
     expect(a.said(/lost a peer/)).toBe(false);
@@ -165,7 +169,7 @@ describe.each(PKIS)('nodes with certificates of %s', (_name, Authority) => {
     for (const node of [a, b]) node.tls.replace(renewed.tls('peer-ca', `${node.id}.peer`));
     await until(() => a.said(/lost a peer/) && old.said(/lost a peer/));
     await until(() => a.connected);
-    a.transport.send('n2', { heartbeat: { sequence: 1 } });
+    a.transport.send('n2', new pb.PeerFrame({ heartbeat: { sequence: 1 } }));
     await until(() => b.frames.length === 1);
     await until(() => old.said(/cannot reach a peer/));
     expect(old.connected).toBe(false);
@@ -179,7 +183,8 @@ describe.each(PKIS)('nodes with certificates of %s', (_name, Authority) => {
     await until(() => a.connected);
     let chunks = 0;
     const pulled = (async () => {
-      for await (const _ of a.transport.pullSnapshot('n2', { group: 3 })) chunks += 1;
+      for await (const _ of a.transport.pullSnapshot('n2', new pb.PullSnapshotRequest({ group: 3 })))
+        chunks += 1;
     })();
     const ended = pulled.then(
       () => 'whole',

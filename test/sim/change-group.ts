@@ -4,7 +4,7 @@
  */
 
 import { RailkvError } from '../../src/proto/errors.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import type { Cluster } from './cluster.js';
 
 /** A change in its protobuf form. The SDK's form is `GroupChange`. */
@@ -31,7 +31,11 @@ export async function askChange(
   try {
     const caller = { id: 'operator', role: 'operator' } as const;
     return await cluster.finish(
-      leader.services.admin.changeGroup(caller, { ...change, group }, Number.POSITIVE_INFINITY),
+      leader.services.admin.changeGroup(
+        caller,
+        new pb.ChangeGroupRequest({ ...change, group }),
+        Number.POSITIVE_INFINITY,
+      ),
     );
   } catch (error) {
     if (error instanceof RailkvError && PASSING.includes(error.reason)) return undefined;

@@ -147,7 +147,11 @@ export class Cluster {
     const { services } = await this.waitForLeader(0);
     const request = { clusterId: 'sim', node: asked };
     const { nodes } = await this.finish(
-      services.operations.joinCluster({ id: 'tests', role: 'operator' }, request, Number.POSITIVE_INFINITY),
+      services.operations.joinCluster(
+        { id: 'tests', role: 'operator' },
+        new pb.JoinClusterRequest(request),
+        Number.POSITIVE_INFINITY,
+      ),
     );
     const node = this.machine(asked, nodes ?? [], versions);
     this.nodes.push(node);
@@ -238,7 +242,11 @@ export class Cluster {
 
   /** Reads a train run from the given node. */
   async readRun(node: SimNode, request: pb.GetRunRequest.$Properties): Promise<pb.GetRunResponse> {
-    const answer = node.services.tickets.getRun(OPERATOR, request, Number.POSITIVE_INFINITY);
+    const answer = node.services.tickets.getRun(
+      OPERATOR,
+      new pb.GetRunRequest(request),
+      Number.POSITIVE_INFINITY,
+    );
     return TICKETS.getRun.responseDeserialize(await this.finish(answer));
   }
 
@@ -261,10 +269,10 @@ export class Cluster {
       const outcome = await this.finish(
         leader.services.tickets.execute(
           { id: options.caller ?? 'tests', role: options.role ?? 'operator' },
-          {
+          new pb.ExecuteRequest({
             routed: { group, maybeDone: options.maybeDone ?? false, buyer: options.buyer ?? '' },
             command: bytes,
-          },
+          }),
           deadlineMs,
         ),
       );
@@ -284,7 +292,7 @@ export class Cluster {
     const response = await this.finish(
       leader.services.placement.registerLines(
         { id: 'tests', role: 'operator' },
-        { lines: [...lines] },
+        new pb.RegisterLinesRequest({ lines: [...lines] }),
         deadlineMs,
       ),
     );

@@ -3,6 +3,7 @@
  * LeadersInPreferredZone: every leader reaches its zone, returns after a crash or a drain, and then stays.
  */
 
+import { pb } from '../../src/proto/index.js';
 import { isolatingKeys } from '../../src/rules/cluster/line-ranges.js';
 import { changeGroup } from './change-group.js';
 import type { Cluster } from './cluster.js';
@@ -91,8 +92,10 @@ async function interrupt(cluster: Cluster, nodeId: string, random: SeededRandom)
     return;
   }
   await ask(cluster, (operations, caller) =>
-    operations.drainNode(caller, { nodeId, allowOutage: true }, Infinity),
+    operations.drainNode(caller, new pb.ChangeNodeRequest({ nodeId, allowOutage: true }), Infinity),
   );
   await cluster.run(forMs);
-  await ask(cluster, (operations, caller) => operations.undrainNode(caller, { nodeId }, Infinity));
+  await ask(cluster, (operations, caller) =>
+    operations.undrainNode(caller, new pb.ChangeNodeRequest({ nodeId }), Infinity),
+  );
 }

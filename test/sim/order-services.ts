@@ -5,7 +5,7 @@
 
 import type { RailkvClient } from '../../src/client/index.js';
 import type { Env } from '../../src/env/env.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import type { FareTable } from '../../src/railway/fares/fare-table.js';
 import { DEFAULT_RULES, type Rules } from '../../src/railway/sales/rules/rules.js';
@@ -145,7 +145,7 @@ export class OrderServices {
     };
     return this.orders.place(
       caller,
-      {
+      new pb.PlaceRequest({
         key,
         keyUse: over.keyUse ?? null,
         buyer,
@@ -153,27 +153,35 @@ export class OrderServices {
         purchase,
         pay: over.pay ?? null,
         pass: over.pass ?? '',
-      },
+      }),
       this.byMs,
     );
   }
 
   get(reference: string, caller = ALICE): Promise<pb.PlacedOrder.$Properties> {
-    return this.orders.get(caller, { reference }, this.byMs);
+    return this.orders.get(caller, new pb.GetPlacedRequest({ reference }), this.byMs);
   }
 
   /** Pays for the order at the bank as a buyer does, and then reads the order. */
   async pay(reference: string): Promise<pb.PlacedOrder.$Properties> {
-    const { payment } = await this.payments.begin(ALICE, { reference });
+    const { payment } = await this.payments.begin(ALICE, new pb.GetPlacedRequest({ reference }));
     await this.bank.pay(payment ?? '');
     return await this.get(reference);
   }
 
   refund(reference: string, back: number, passengerIds: string[] = []): Promise<pb.PlacedOrder.$Properties> {
-    return this.orders.refund(ALICE, { reference, back, passengerIds }, this.byMs);
+    return this.orders.refund(
+      ALICE,
+      new pb.RefundPlacedRequest({ reference, back, passengerIds }),
+      this.byMs,
+    );
   }
 
   async quote(reference: string, passengerIds: string[] = []): Promise<pb.RefundQuote.$Properties> {
-    return await this.orders.quoteRefund(ALICE, { reference, passengerIds }, this.byMs);
+    return await this.orders.quoteRefund(
+      ALICE,
+      new pb.QuoteRefundRequest({ reference, passengerIds }),
+      this.byMs,
+    );
   }
 }

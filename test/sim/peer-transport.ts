@@ -148,7 +148,7 @@ export class SimTransport implements PeerTransport {
         ? frame
         : { ...frame, messages: messages.map(({ wire }) => wire) };
     const queue = this.#queueTo(node, end);
-    if (queue?.offer(sent) === false) return false;
+    if (queue?.offer(new pb.PeerFrame(sent)) === false) return false;
     for (const { group, message } of messages) network.events?.sent(this.nodeId, node, group, message);
     network.framesSent += 1;
     network.messagesSent += messages.length;
@@ -195,13 +195,13 @@ export class SimTransport implements PeerTransport {
     if (this.clock.dead) return;
     for (const { group, message } of messages)
       this.network.events?.delivered(from, this.nodeId, group, message);
-    this.handlers.frame(from, incarnation, frame);
+    this.handlers.frame(from, incarnation, new pb.PeerFrame(frame));
   }
 
   #messagesOf({ messages }: pb.PeerFrame.$Properties, swallowed?: Message['type']): RaftMessage[] {
     const found = (messages ?? []).map((wire) => ({
       group: wire.group ?? 0,
-      message: decodeMessage(wire.message ?? {}),
+      message: decodeMessage(new pb.RaftMessage(wire.message ?? {})),
       wire,
     }));
     return swallowed === undefined ? found : found.filter(({ message }) => message.type !== swallowed);
@@ -209,13 +209,13 @@ export class SimTransport implements PeerTransport {
 
   #greet(node: string, end: SimTransport): boolean {
     if (this.#greeted.get(node) === end) return true;
-    const refusal = end.handlers.checkHello(this.handlers.hello(node));
+    const refusal = end.handlers.checkHello(new pb.Hello(this.handlers.hello(node)));
     if (refusal !== undefined) {
       this.refusals.push(refusal.reason);
       this.clock.soon(() => this.handlers.refused(node, refusal));
       return false;
     }
-    const answer = this.handlers.checkHello(end.handlers.hello(this.nodeId));
+    const answer = this.handlers.checkHello(new pb.Hello(end.handlers.hello(this.nodeId)));
     if (answer !== undefined) return false;
     this.#greeted.set(node, end);
     // The queued frames belonged to the previous connection.
@@ -226,10 +226,10 @@ export class SimTransport implements PeerTransport {
   async *pullSnapshot(
     node: string,
     request: pb.PullSnapshotRequest.$Properties,
-  ): AsyncIterable<pb.SnapshotChunk.$Properties> {
+  ): AsyncIterable<pb.SnapshotChunk> {
     const { network, nodeId } = this;
     const end = await this.#dial(node);
-    const chunks = end.handlers.pullSnapshot(request)[Symbol.asyncIterator]();
+    const chunks = end.handlers.pullSnapshot(new pb.PullSnapshotRequest(request))[Symbol.asyncIterator]();
     try {
       for (;;) {
         const next = await this.#unlessLost(node, end, async () => {
@@ -249,10 +249,10 @@ export class SimTransport implements PeerTransport {
   async pullPlacement(
     node: string,
     request: pb.PullPlacementRequest.$Properties,
-  ): Promise<pb.PlacementDelta.$Properties> {
+  ): Promise<pb.PlacementDelta> {
     const end = await this.#dial(node);
     const bytes = await this.#unlessLost(node, end, async () => {
-      const delta = await end.handlers.pullPlacement(request);
+      const delta = await end.handlers.pullPlacement(new pb.PullPlacementRequest(request));
       const encoded = pb.PlacementDelta.encode(delta).finish();
       await this.network.travel(node, this.nodeId, this.runQueue);
       return encoded;
@@ -269,7 +269,7 @@ export class SimTransport implements PeerTransport {
     const hello = this.network.checksPeers ? this.handlers.hello(node) : undefined;
     await this.#unlessLost(node, end, () => this.network.travel(this.nodeId, node, end.runQueue));
     if (!end.live) throw unreachable(node);
-    const refusal = hello && end.handlers.checkHello(hello);
+    const refusal = hello && end.handlers.checkHello(new pb.Hello(hello));
     if (refusal !== undefined) throw errorFromRefusal(refusal);
     return end;
   }

@@ -84,7 +84,13 @@ export async function apply(cluster: Cluster, plan: RecoveryPlan): Promise<numbe
   const { giveUp, takeOver } = ordersOf(plan);
   for (const { node, request } of [...giveUp, ...takeOver]) {
     const response = await cluster.finish(
-      cluster.node(node).services.admin.recover(OPERATOR, recoveryToWire(request), Number.POSITIVE_INFINITY),
+      cluster
+        .node(node)
+        .services.admin.recover(
+          OPERATOR,
+          new pb.RecoverRequest(recoveryToWire(request)),
+          Number.POSITIVE_INFINITY,
+        ),
     );
     changed += response.changed ?? 0;
   }
@@ -158,7 +164,9 @@ export async function restoreOnto(
   const rows = new Map<string, Uint8Array>();
   for (const chunk of files.get(0) ?? []) takePlacementRows(rows, chunk);
   checkRanges(new Map(manifest.groups.map((saved) => [saved.group, saved])), groupsOfRows(rows));
-  const metas = [...files].map(([group, [first]]) => metaOfHeader(group, 0, first?.header ?? {}));
+  const metas = [...files].map(([group, [first]]) =>
+    metaOfHeader(group, 0, new pb.SnapshotHeader(first?.header ?? {})),
+  );
   const addresses = nodes.map(({ id, config }, at) => ({
     ...config.nodes.find(({ nodeId }) => nodeId === id)!,
     placement: at < placementReplicasFor(nodes.length),

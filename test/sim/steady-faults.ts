@@ -4,6 +4,7 @@
  * - ElectionsAreBounded: no group holds more than a few elections while the fault lasts.
  * - RepairInTime: the replicas of a dead node are replaced within a bound, even if a rebalancing waits for another dead node.
  */
+import { pb } from '../../src/proto/index.js';
 import { allCarriers, stayingNodes, weakened } from './as-requested.js';
 import type { Cluster } from './cluster.js';
 import { hanging } from './convergence.js';
@@ -85,7 +86,11 @@ export async function deadNode(context: SteadyContext): Promise<void> {
     await cluster.finish(operator.carryOut(random.pick(own).group, [removal], { ...SILENT, isRepair: true }));
   }
   await ask(cluster, (operations, caller) =>
-    operations.decommissionNode(caller, { nodeId: victim.id, lost: true }, Infinity),
+    operations.decommissionNode(
+      caller,
+      new pb.ChangeNodeRequest({ nodeId: victim.id, lost: true }),
+      Infinity,
+    ),
   );
   await eventually('RepairInTime', REPAIRED_WITHIN_MS, () => weakened(cluster, operator.record));
   await eventually('ElectionsAreBounded', 0, restless);

@@ -142,7 +142,11 @@ class Scene {
     if (service === undefined) throw this.away;
     this.counts.asked += runs.length;
     const asked = runs.map((each) => ({ ...each, classes: [...each.classes!] }));
-    const response = await service.tables.read(asked, service.tariff, {});
+    const response = await service.tables.read(
+      asked.map((each) => new pb.FareTablesRequest.Run(each)),
+      service.tariff,
+      {},
+    );
     this.counts.sent += response.tables?.filter(({ fares }) => fares).length ?? 0;
     return fareTablesFrom(pb.FareTablesResponse.decode(pb.FareTablesResponse.encode(response).finish()));
   }

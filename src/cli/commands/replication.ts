@@ -1,4 +1,5 @@
 /** `railkv replication [show|set]`: shows and changes the number of replicas and the ack quorum of new groups, or of all groups. */
+
 import type { Command } from '@commander-js/extra-typings';
 import type { OperationsApi, RailkvClient, VoteCounts } from '../../client/index.js';
 import { verdictOf } from '../../health/groups/operators.js';
@@ -9,6 +10,7 @@ import {
   replicationOf,
 } from '../../health/groups/replication.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { placementReplicasFor } from '../../rules/cluster/placement-size.js';
 import { CommandFailed } from '../../text/command-failed.js';
@@ -60,7 +62,7 @@ function addSet(replication: Command, cli: Cli) {
 async function readReplication(client: RailkvClient, call: Invocation['call']) {
   const listed = await client.operations.nodes(call);
   // The placement driver brings a group to its numbers by repairs, which maintenance mode may allow.
-  const { on, repairs } = listed.settings?.maintenance ?? {};
+  const { on, repairs } = listed.settings?.maintenance ?? new pb.Maintenance();
   return { ...replicationOf(listed), isPaused: on === true && repairs !== true };
 }
 
@@ -198,7 +200,7 @@ function waitOf({
   group,
   wantedReplicas,
 }: Awaited<ReturnType<OperationsApi['explainGroup']>>): string {
-  if (operator) return operator.waitsFor ?? '';
+  if (operator) return operator.waitsFor;
   const voters = (group?.replicas ?? []).filter(({ learner }) => learner !== true).length;
   const word = checkers.find(
     ({ checker }) => checker === (voters === wantedReplicas ? 'ack-quorum' : 'repair'),

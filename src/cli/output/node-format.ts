@@ -43,14 +43,14 @@ type Change = Awaited<ReturnType<RailkvClient['operations']['drain']>>;
 export type GroupImpact = NonNullable<NonNullable<NonNullable<Change['arithmetic']>['groups']>[number]>;
 
 export const impactJson = (sum: GroupImpact): { readonly [name: string]: Json } => ({
-  group: sum.group ?? 0,
-  voters: sum.voters ?? 0,
-  votersAlive: sum.votersAlive ?? 0,
-  ackQuorum: sum.ackQuorum ?? 0,
-  needed: sum.needed ?? 0,
-  goesOn: sum.goesOn ?? false,
+  group: sum.group,
+  voters: sum.voters,
+  votersAlive: sum.votersAlive,
+  ackQuorum: sum.ackQuorum,
+  needed: sum.needed,
+  goesOn: sum.goesOn,
   target: sum.targetNodeId || null,
-  votersAfter: sum.wantedAfter || (sum.voters ?? 0),
+  votersAfter: sum.wantedAfter || sum.voters,
 });
 
 export function nodeJson(info: NodeInfo): { readonly [name: string]: Json } {

@@ -3,7 +3,7 @@
  * across leader changes. The cluster does the work. Repeating the request joins the change in progress.
  */
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { REQUEST_KINDS } from '../../proto/placement-names.js';
 import { ADMIN } from '../../proto/services.js';
 import type { ClientContext } from '../context.js';
@@ -127,7 +127,7 @@ const progressFrom = (response: pb.ChangeGroupResponse): GroupChangeProgress => 
   doing: response.doing,
   now: votesFrom(response.now),
   after: votesFrom(response.after),
-  route: routeFrom(response.route ?? {}),
+  route: routeFrom(response.route ?? new pb.Route()),
   ...(response.wanted && {
     request: {
       wanted: votesFrom(response.wanted),

@@ -17,7 +17,7 @@ interface Names {
   readonly [name: string]: true | Names;
 }
 
-const NAMES: NamesOf<pb.PlacementSettings.$Properties> = {
+const NAMES: NamesOf<pb.PlacementSettings> = {
   maintenance: { on: true, repairs: true, reason: true, sinceMs: true, caller: true },
   disconnectedAfterMs: true,
   downAfterMs: true,

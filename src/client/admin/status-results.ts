@@ -18,16 +18,16 @@ import type {
   Voters,
 } from './status-types.js';
 
-const backupFrom = ({ report, reportAgeMs }: pb.BackupStatus.$Properties): BackupStatus => ({
-  ...(report?.restorable && { lagMs: report.lagMs ?? 0 }),
-  ...(report && { reportAgeMs: reportAgeMs ?? 0 }),
+const backupFrom = ({ report, reportAgeMs }: pb.BackupStatus): BackupStatus => ({
+  ...(report?.restorable && { lagMs: report.lagMs }),
+  ...(report && { reportAgeMs }),
   cause: report?.cause ?? '',
   retentionOverdue: report?.retentionOverdue ?? false,
   ...(report?.damage && { damage: report.damage }),
   ...(report?.formerClusters?.length && { formerClusters: [...report.formerClusters] }),
 });
 
-function conditionField(wire: pb.NodeCondition.$Properties | null | undefined): {
+function conditionField(wire: pb.NodeCondition | null | undefined): {
   condition?: StatedCondition;
 } {
   const condition = conditionFromWire(wire);
@@ -266,19 +266,19 @@ function deployedOf({
   release,
   jobs,
   services,
-}: pb.DeployedProcesses.$Properties): NonNullable<NodeStatus['deployed']> {
+}: pb.DeployedProcesses): NonNullable<NodeStatus['deployed']> {
   return {
-    changedMs: changedMs ?? 0,
+    changedMs,
     ...(release && { release }),
-    jobs: (jobs ?? []).map(({ name, machine, sinceMs }) => ({
-      name: name ?? '',
-      machine: machine ?? '',
-      sinceMs: sinceMs ?? 0,
+    jobs: jobs.map(({ name, machine, sinceMs }) => ({
+      name,
+      machine,
+      sinceMs,
     })),
-    services: (services ?? []).map(({ address, machine, unit }) => ({
-      address: address ?? '',
-      machine: machine ?? '',
-      unit: unit ?? '',
+    services: services.map(({ address, machine, unit }) => ({
+      address,
+      machine,
+      unit,
     })),
   };
 }

@@ -80,7 +80,7 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply> {
     );
   }
 
-  #encoded({ sequence, request }: Numbered<StreamedCall>): pb.Query.$Properties {
+  #encoded({ sequence, request }: Numbered<StreamedCall>): pb.Query {
     const { method, bytes, expiresMs } = request;
     const timeoutMs = Math.max(1, Math.ceil(expiresMs - this.clock.monotonicMs()));
     return { sequence, method, request: bytes, timeoutMs };

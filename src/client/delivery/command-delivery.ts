@@ -8,7 +8,7 @@ import type { Timer } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import { abortReason, onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
@@ -134,7 +134,7 @@ export class CommandDelivery {
       throw unknownError(command, error);
     }
     if (settled.refusal?.reason === 'REQUEST_EXPIRED') throw unknownError(command, undefined);
-    return { ...settled, repeated: true }; // GetOutcome returned a stored result, not a new one.
+    return new pb.Answer({ ...settled, repeated: true }); // GetOutcome returned a stored result, not a new one.
   }
 
   /**

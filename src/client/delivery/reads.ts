@@ -22,7 +22,7 @@ export interface GroupRead {
 }
 
 interface WithAsOf {
-  readonly asOf?: pb.AsOf.$Properties | null;
+  readonly asOf?: pb.AsOf | null;
 }
 
 export interface Answered<R> {
@@ -125,7 +125,7 @@ export class Reads {
       },
     });
     const position = answered.response.asOf?.position;
-    if (position) this.session.saw(position.group ?? answered.route.group, position.index ?? 0);
+    if (position) this.session.saw(position.group, position.index);
     return answered;
   }
 
@@ -162,7 +162,7 @@ export const LEVELS: Readonly<Record<ReadLevel, pb.ReadLevel>> = {
   linearizable: pb.ReadLevel.READ_LEVEL_LINEARIZABLE,
 };
 
-export function asOfFrom(asOf: pb.AsOf.$Properties | null | undefined): AsOf {
+export function asOfFrom(asOf: pb.AsOf | null | undefined): AsOf {
   return {
     group: asOf?.position?.group ?? 0,
     index: asOf?.position?.index ?? 0,

@@ -83,10 +83,7 @@ export class LegReads implements LegSource<ItineraryLeg> {
     return this.#queries.getOrInsertComputed(name, () => this.#read(run, query));
   }
 
-  async #read(
-    { line, train, date }: RunKey,
-    query: pb.QueryLineRequest.$Properties,
-  ): Promise<readonly Offer[]> {
+  async #read({ line, train, date }: RunKey, query: pb.QueryLineRequest): Promise<readonly Offer[]> {
     if (this.unanswered.has(line)) return [];
     const { remainingMs, clock } = this.deadline;
     const deadline = this.deadline.lessBy(Math.max(remainingMs / 2, remainingMs - READ_MS_MAX));

@@ -1,5 +1,5 @@
 /** Deletes the keys with a prefix, one page at a time. They may lie in many groups, so no single command could delete them. */
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
 import { DELETE_PAGE_KEYS_MAX } from '../../proto/kv-txn.js';
 import type { KvApi } from '../api.js';
@@ -33,11 +33,11 @@ export async function deletePrefix(
   const deleteFirst = async (keys: readonly string[]): Promise<number> => {
     const page = firstPage(keys);
     const answer = await commands.execute(keySubject(page[0] ?? ''), { kvDeletePage: { keys: page } }, call, {
-      result: (result): pb.KvAnswer.$Properties => result.kv ?? {},
+      result: (result): pb.KvAnswer => result.kv ?? new pb.KvAnswer(),
     });
-    deleted += answer.deleted ?? 0;
+    deleted += answer.deleted;
     onProgress?.(deleted);
-    return page.length - (answer.keysLeft ?? 0);
+    return page.length - answer.keysLeft;
   };
   for (const range of withoutServiceKeys({ prefix, from: '', to: '' }))
     for await (const pairs of kv.scanPages({ ...range, ...call, read: 'linearizable', keysOnly: true })) {

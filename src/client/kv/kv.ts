@@ -207,7 +207,7 @@ export class Kv {
       yield response.pairs;
       left -= response.pairs.length;
       const last = response.pairs.at(-1);
-      next = response.more ? last && keyAfter(last.key ?? '') : startOf(route.range.end);
+      next = response.more ? last && keyAfter(last.key) : startOf(route.range.end);
     }
   }
 
@@ -252,7 +252,7 @@ export class Kv {
     options: CommandOptions,
   ): Promise<KvSwapped> {
     const kvCompareAndSet = { key: checkString(key, 'key'), ...change };
-    const result = (answer: pb.Answer.$Properties): KvSwapped => {
+    const result = (answer: pb.Answer): KvSwapped => {
       const written = writtenFrom(answer);
       if (!answer.refusal)
         return { ...written, swapped: true, ...(change.value && { value: copyOf(change.value) }) };
@@ -297,7 +297,7 @@ export class Kv {
       by: checkInteger(request.by ?? 1, 'by'),
       floor: checkInteger(request.floor ?? 0, 'floor'),
     };
-    const result = (answer: pb.Answer.$Properties): KvCounter => {
+    const result = (answer: pb.Answer): KvCounter => {
       const value = Number(new TextDecoder().decode(copyOf(answer.kv?.value)));
       if (Number.isSafeInteger(value)) return { ...writtenFrom(answer), value };
       throw new RailkvError(
@@ -347,7 +347,7 @@ export class Kv {
     );
     this.#check('watch', options);
     yield* this.feeds.open('keys', [watchedRange(options)], options, ({ keys }) =>
-      keys.map((each) => entryFrom(each, { key: each.key ?? '', deleted: each.deleted ?? false })),
+      keys.map((each) => entryFrom(each, { key: each.key, deleted: each.deleted })),
     );
   }
 
@@ -391,8 +391,8 @@ export class Kv {
     if (refusal)
       return {
         outcome: 'refused',
-        reason: refusal.reason ?? '',
-        message: refusal.message ?? '',
+        reason: refusal.reason,
+        message: refusal.message,
         ...replayOf(answer),
       };
     if (kv?.txn) return { outcome: 'done', txn: txnResultFrom(answer), ...replayOf(answer) };

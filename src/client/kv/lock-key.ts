@@ -3,7 +3,7 @@
  * both they and the release are conditional on it, so a former holder cannot affect its successor.
  */
 import { fail } from '../../env/invariant.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { txnProblem } from '../../proto/kv-txn.js';
 import { CHANGES } from '../../proto/services.js';
 import { invalidArgument } from '../arguments.js';
@@ -45,12 +45,12 @@ export class LockKey {
    * Tries to acquire the lock.
    * @param wait Whether to join the queue, or to renew the place in it.
    */
-  async acquire(wait: boolean, call: CallOptions): Promise<pb.KvOperationResult.$Properties> {
+  async acquire(wait: boolean, call: CallOptions): Promise<pb.KvOperationResult> {
     const { key, value, ttlMs, hasSentTicket } = this;
     this.hasSentTicket = true;
     const acquire = { ticket: this.#ticket, value, ttlMs, wait };
     const { results } = await this.#send({ success: [{ key, acquire }] }, call);
-    const result = results?.[0] ?? fail('an acquire has no result');
+    const result = results[0] ?? fail('an acquire has no result');
     if (!wait && !result.acquired) this.hasSentTicket = hasSentTicket;
     return result;
   }
@@ -96,12 +96,12 @@ export class LockKey {
   async #fenced(revision: number, action: pb.KvOperation.$Properties, call: CallOptions): Promise<boolean> {
     const { key } = this;
     const conditions = [{ key, revision }];
-    return (await this.#send({ conditions, success: [{ key, ...action }] }, call)).succeeded ?? false;
+    return (await this.#send({ conditions, success: [{ key, ...action }] }, call)).succeeded;
   }
 
-  #send(kvTxn: pb.KvTxn.$Properties, call: CallOptions): Promise<pb.KvTxnResult.$Properties> {
+  #send(kvTxn: pb.KvTxn.$Properties, call: CallOptions): Promise<pb.KvTxnResult> {
     return this.parts.commands.execute(keySubject(this.key), { kvTxn }, call, {
-      result: ({ kv }) => kv?.txn ?? {},
+      result: ({ kv }) => kv?.txn ?? new pb.KvTxnResult(),
       isUrgent: true,
     });
   }

@@ -28,7 +28,7 @@ const FULL_PAUSE_MS = 1_000;
 /** How much of the holder's value LOCK_HELD quotes. */
 const HOLDER_CHARACTERS_MAX = 100;
 
-type KeyState = pb.KvOperationResult.$Properties;
+type KeyState = pb.KvOperationResult;
 
 /** Implements `kv.lock`. */
 export async function acquireLock(parts: LockParts, key: string, options: KvLockOptions): Promise<KvLock> {
@@ -144,7 +144,7 @@ class Waiter {
           signal: round.signal,
         });
         // Only a handover after the last request has the expiry that this request gave the ticket. An earlier one has ended.
-        if (revision > (found.revision ?? 0)) return revision;
+        if (revision > found.revision) return revision;
         if (revision > 0 || clock.monotonicMs() >= untilMs) return 0;
       }
     } catch (error) {
@@ -179,9 +179,7 @@ class Waiter {
 }
 
 function heldError(key: string, { value, expiresMs }: KeyState): RailkvError {
-  const name = Buffer.from(value ?? [])
-    .toString()
-    .slice(0, HOLDER_CHARACTERS_MAX);
+  const name = Buffer.from(value).toString().slice(0, HOLDER_CHARACTERS_MAX);
   const advice = expiresMs
     ? 'wait longer, or try again later'
     : 'the key has no TTL, so it stays until it is deleted';

@@ -27,7 +27,7 @@ const OPERATION_FIELDS = new Map<string, readonly string[]>([
 ]);
 
 /** @throws RailkvError INVALID_REQUEST if a field is unknown or has a wrong type. */
-export function encodeTransaction(transaction: KvTransaction): pb.KvTxn.$Properties {
+export function encodeTransaction(transaction: KvTransaction): pb.KvTxn {
   checkFields(transaction, 'the transaction', TRANSACTION_FIELDS);
   const operations = (list: 'success' | 'failure') =>
     checkList(transaction[list] ?? [], list).map((each, at) => encodeOperation(each, `${list}[${at}].`));
@@ -38,7 +38,7 @@ export function encodeTransaction(transaction: KvTransaction): pb.KvTxn.$Propert
   };
 }
 
-function encodeCondition(condition: KvCondition, at: number): pb.KvCondition.$Properties {
+function encodeCondition(condition: KvCondition, at: number): pb.KvCondition {
   const name = `conditions[${at}]`;
   checkFields(condition, name, CONDITION_FIELDS);
   const key = checkString(condition.key, `${name}.key`);
@@ -52,7 +52,7 @@ function encodeCondition(condition: KvCondition, at: number): pb.KvCondition.$Pr
 }
 
 /** @param path The beginning of a field's name in an error, such as `success[0].`. */
-export function encodeOperation(operation: KvOperation, path = ''): pb.KvOperation.$Properties {
+export function encodeOperation(operation: KvOperation, path = ''): pb.KvOperation {
   const name = path.slice(0, -1);
   checkObject(operation, name);
   const fields = OPERATION_FIELDS.get(operation.op);
@@ -102,11 +102,11 @@ function checkFields(value: object, name: string, known: readonly string[]): voi
       );
 }
 
-export function txnResultFrom(answer: pb.Answer.$Properties): KvTxnResult {
+export function txnResultFrom(answer: pb.Answer): KvTxnResult {
   const txn = answer.kv?.txn;
   return {
     ...writtenFrom(answer),
     succeeded: txn?.succeeded ?? false,
-    results: (txn?.results ?? []).map((result) => entryFrom(result, { found: result.found ?? false })),
+    results: (txn?.results ?? []).map((result) => entryFrom(result, { found: result.found })),
   };
 }

@@ -26,7 +26,7 @@ export function bytesOf(value: KvInput, name = 'value'): Uint8Array {
   );
 }
 
-type StoredValue = Pick<pb.KvPair.$Properties, 'value' | 'revision' | 'expiresMs'>;
+type StoredValue = Pick<pb.KvPair, 'value' | 'revision' | 'expiresMs'>;
 
 /** Builds a result from a stored value and the `other` fields. Its text is decoded on demand, because a value may be binary. */
 export function entryFrom<Other extends object>(stored: StoredValue, other: Other): KvEntry & Other {
@@ -37,12 +37,12 @@ export function entryFrom<Other extends object>(stored: StoredValue, other: Othe
     get text() {
       return decoder.decode(value);
     },
-    revision: stored.revision ?? 0,
+    revision: stored.revision,
     ...(stored.expiresMs ? { expiresMs: stored.expiresMs } : {}),
   };
 }
 
-export function writtenFrom({ position, kv }: pb.Answer.$Properties): KvWritten {
+export function writtenFrom({ position, kv }: pb.Answer): KvWritten {
   return {
     position: { group: position?.group ?? 0, index: position?.index ?? 0 },
     revision: kv?.revision ?? 0,

@@ -57,6 +57,6 @@ export const tripFaresFrom = (currency: string, { classes }: pb.JourneyFares): T
   classes: classes.map((each) => ({
     class: each.class,
     amount: each.amount,
-    ...(each.reduced?.length && { reduced: each.reduced.map(({ kind, amount }) => ({ kind, amount })) }),
+    ...(each.reduced.length && { reduced: each.reduced.map(({ kind, amount }) => ({ kind, amount })) }),
   })),
 });

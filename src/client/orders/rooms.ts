@@ -4,7 +4,7 @@
  */
 import { backoffMs } from '../../env/backoff.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { PLACEMENT, ROOMS } from '../../proto/services.js';
 import { parsePass, passStanding, roomFromWire } from '../../rules/orders/room-pass.js';
 import { roomSettingsFromWire } from '../../rules/orders/rooms.js';
@@ -53,7 +53,7 @@ export class Rooms {
     const create = { id, date, line, opensMs, endsMs, rateMax: rateMax ?? 0, sellers: [...sellers] };
     const created = await this.#change({ create, ...(room.replace && { replace: true }) }, options);
     const unconfirmed = await this.#nodesWithout(created.revision, options);
-    return { ...roomSettingsFromWire(created.room ?? {}), unconfirmed };
+    return { ...roomSettingsFromWire(created.room ?? new pb.RoomSettings()), unconfirmed };
   }
 
   /**
@@ -62,7 +62,7 @@ export class Rooms {
    * @throws RailkvError ROOM_NOT_FOUND.
    */
   async pause(id: string, options: CallOptions = {}): Promise<RoomSettings> {
-    return roomSettingsFromWire((await this.#change({ pause: id }, options)).room ?? {});
+    return roomSettingsFromWire((await this.#change({ pause: id }, options)).room ?? new pb.RoomSettings());
   }
 
   /**
@@ -70,7 +70,7 @@ export class Rooms {
    * @throws RailkvError ROOM_NOT_FOUND.
    */
   async resume(id: string, options: CallOptions = {}): Promise<RoomSettings> {
-    return roomSettingsFromWire((await this.#change({ resume: id }, options)).room ?? {});
+    return roomSettingsFromWire((await this.#change({ resume: id }, options)).room ?? new pb.RoomSettings());
   }
 
   /**
@@ -80,7 +80,9 @@ export class Rooms {
    */
   async extend(id: string, endsMs: number, options: CallOptions = {}): Promise<RoomSettings> {
     checkNumbers({ endsMs });
-    return roomSettingsFromWire((await this.#change({ extend: { id, timeMs: endsMs } }, options)).room ?? {});
+    return roomSettingsFromWire(
+      (await this.#change({ extend: { id, timeMs: endsMs } }, options)).room ?? new pb.RoomSettings(),
+    );
   }
 
   /**
@@ -91,7 +93,7 @@ export class Rooms {
   async postpone(id: string, opensMs: number, options: CallOptions = {}): Promise<RoomSettings> {
     checkNumbers({ opensMs });
     return roomSettingsFromWire(
-      (await this.#change({ postpone: { id, timeMs: opensMs } }, options)).room ?? {},
+      (await this.#change({ postpone: { id, timeMs: opensMs } }, options)).room ?? new pb.RoomSettings(),
     );
   }
 
@@ -104,7 +106,7 @@ export class Rooms {
   async cover(id: string, runs: readonly RunKey[], options: CallOptions = {}): Promise<RoomSettings> {
     const { room, revision } = await this.#change({ cover: { id, runs: [...runs] } }, options);
     await this.#nodesWithout(revision, options);
-    return roomSettingsFromWire(room ?? {});
+    return roomSettingsFromWire(room ?? new pb.RoomSettings());
   }
 
   /** Deletes a room, so that its runs are sold without a pass. Returns undefined if there was no such room. */
@@ -161,7 +163,7 @@ export class Rooms {
   async join(id: string, options: CallOptions & BuyerOption = {}): Promise<JoinedRoom> {
     const request = { room: id, buyer: options.buyer ?? '' };
     const { pass, room } = await this.services.ask(ROOMS.join, request, options);
-    return { pass, room: roomFromWire(room ?? {}) };
+    return { pass, room: roomFromWire(room ?? new pb.Room()) };
   }
 
   /**

@@ -237,7 +237,7 @@ export class ServiceCalls {
   }
 }
 
-type LineRequest = Pick<pb.PlaceRequest.$Properties, 'purchase'> & {
+type LineRequest = Pick<pb.PlaceRequest, 'purchase'> & {
   readonly reference?: string | null;
 };
 

@@ -71,8 +71,8 @@ export class Staff {
   changes(options: LineFeedOptions = {}): AsyncIterable<ChangeBatch<ChangedOrder>> {
     return this.feeds.ofLines('orders', options, ({ orders }) =>
       orders.map(({ buyer, order, revision }) => ({
-        order: listedFrom(buyer ?? '', order),
-        revision: revision ?? 0,
+        order: listedFrom(buyer, order),
+        revision,
       })),
     );
   }

@@ -9,7 +9,7 @@ import type { Order, RunDetail } from '../types/ticket-types.js';
  * Validates the numbers, because the encoder would turn NaN into 0 and so open the sale immediately.
  * @throws RailkvError INVALID_REQUEST.
  */
-export function saleTimesToWire({ opensMs = [], closesBeforeS = 0 }: SaleTimes): pb.SaleTimes.$Properties {
+export function saleTimesToWire({ opensMs = [], closesBeforeS = 0 }: SaleTimes): pb.SaleTimes {
   const times = [opensMs].flat();
   const invalid = [...times, closesBeforeS].find((each) => !Number.isSafeInteger(each) || each < 0);
   if (invalid === undefined) return { opensMs: times, closesBeforeS };

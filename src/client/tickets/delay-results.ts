@@ -8,7 +8,7 @@ import type { DelayReport, JourneyDelay, RunDelays } from '../types/delay-types.
  * Validates the numbers, because the encoder would turn NaN into 0 and wrap numbers that are out of range.
  * @throws RailkvError INVALID_REQUEST.
  */
-export function delaysToWire({ stops, reason = '', asOfMs = 0 }: DelayReport): pb.Delays.$Properties {
+export function delaysToWire({ stops, reason = '', asOfMs = 0 }: DelayReport): pb.Delays {
   return {
     asOfMs: upTo(Number.MAX_SAFE_INTEGER, asOfMs, 'asOfMs'),
     arrivalS: stops.map(({ arrivalS }) => upTo(DELAY_S_MAX, arrivalS, 'stops.arrivalS')),

@@ -89,7 +89,7 @@ export class OrderCommands {
 
   async change(
     reference: string,
-    body: (order: pb.OrderRef.$Properties) => CommandBody,
+    body: (order: pb.OrderRef) => CommandBody,
     options: OrderOptions,
   ): Promise<Order> {
     const { run, orderId } = requireOrderAddress(reference);
@@ -136,7 +136,7 @@ export function requireOrderAddress(reference: string): { readonly run: RunKey; 
   return { run: { line, train, date }, orderId };
 }
 
-function externalOf(external: ExternalSale): pb.ExternalSale.$Properties {
+function externalOf(external: ExternalSale): pb.ExternalSale {
   checkObject(external, 'external', 'an object with reference, amount and currency');
   return {
     reference: checkString(external.reference, 'external.reference'),

@@ -325,7 +325,7 @@ const stopToWire = (stop: StopTime): pb.StopTime.$Properties => ({
   ...labelsOf(stop),
 });
 
-const coachToWire = (coach: Coach): pb.Coach.$Properties => ({
+const coachToWire = (coach: Coach): pb.Coach => ({
   number: coach.number,
   class: coach.class,
   rows: coach.rows,

@@ -257,7 +257,7 @@ export class Tickets {
 
   async #getRun(
     run: RunKey,
-    seatMap: pb.SeatMapRequest.$Properties | null,
+    seatMap: pb.SeatMapRequest | null,
     options: ReadCallOptions,
   ): Promise<pb.GetRunResponse> {
     const { line, train, date } = run;
@@ -341,7 +341,7 @@ export class Tickets {
     return this.feeds.ofLines('runs', options, ({ runs }) =>
       runs.map(({ run, revision }) => ({
         run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
-        revision: revision ?? 0,
+        revision,
       })),
     );
   }

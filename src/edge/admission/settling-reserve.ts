@@ -14,8 +14,7 @@ const QUEUE_SHARE = 0.25;
 
 /** @param request Returns the decoded request of a `read`. It is called only for a role that may use the reserve. */
 export const isSettlingRead = (role: CallerRole, request: () => unknown): boolean =>
-  SERVICES.includes(role) &&
-  (request() as { read?: pb.ReadOptions.$Properties | null }).read?.settles === true;
+  SERVICES.includes(role) && (request() as { read?: pb.ReadOptions | null }).read?.settles === true;
 
 /**
  * The reserve of a group's queue, for as long as the queue stays full. It counts its own commands, because the last batch of sales may

@@ -58,11 +58,11 @@ class CallsOfStream {
     for (const call of batch.queries) this.#begin(call);
   }
 
-  #begin({ sequence, method: name, request, timeoutMs }: pb.Query.$Properties): void {
+  #begin({ sequence, method: name, request, timeoutMs }: pb.Query): void {
     const { admission, audit, clock, contexts, ended, log } = this.parts;
     const { caller, from } = this.stream;
     const startedMs = clock.monotonicMs();
-    const method = this.methods.get(name ?? '');
+    const method = this.methods.get(name);
     const path = method?.path ?? this.path;
     let admitted: string | undefined;
     let audited: AuditedAct | undefined;
@@ -70,7 +70,7 @@ class CallsOfStream {
       if (admitted !== undefined) admission.release(admitted);
       if (audited) audit({ ...audited, result: reply.failure?.reason ?? 'DONE' });
       ended(path, reply.failure?.reason ?? 'OK', clock.monotonicMs() - startedMs);
-      this.#reply({ sequence: sequence ?? 0, ...reply });
+      this.#reply({ sequence, ...reply });
     };
     const failed = (error: unknown): void => reply({ failure: failureOf(error, log, { path }) });
     try {
@@ -78,7 +78,7 @@ class CallsOfStream {
         throw new RailkvError('NOT_IMPLEMENTED', `this stream does not carry ${name}: make a unary call`);
       authoriseCall(caller.role, path);
       const deadlineMs = timeoutMs ? contexts.within(timeoutMs) : contexts.defaultDeadline();
-      const bytes = request?.length ? (request as Buffer) : NO_MESSAGE;
+      const bytes = request.length ? (request as Buffer) : NO_MESSAGE;
       if (mayBeAudited(method.audited, caller))
         audited = auditedRequest(path, caller, from, decodeRequest(method.requestDeserialize, bytes));
       admitted = admission.admitCall(workOfCall(method), caller, () =>

@@ -53,7 +53,8 @@ describe('acting for a buyer', () => {
       ...['openPayment', 'paid', 'unpaid', 'moneyBack', 'transfer', 'linked', 'review', 'told'],
     ]);
     for (const kind of COMMAND_KINDS) {
-      const act = (): void => authoriseCommand({ role: 'operator' }, { requestId: 'r', [kind]: {} }, true);
+      const act = (): void =>
+        authoriseCommand({ role: 'operator' }, new pb.Command({ requestId: 'r', [kind]: {} }), true);
       if (orders.has(kind)) act();
       else expect(act, kind).toThrow(expect.objectContaining({ reason: 'INVALID_REQUEST' }));
     }

@@ -78,7 +78,7 @@ it("omits a clerk's refund at a node, but not a clerk's purchase", () => {
 it('names the service that reported a record, and ignores an impossible time', () => {
   const line = reportedLine(
     { id: 'services', role: 'service' },
-    { caller: 'carl', from: 'here', timeMs: 2 ** 60 },
+    new pb.AuditRecord({ caller: 'carl', from: 'here', timeMs: 2 ** 60 }),
   );
   expect(line).toMatchObject({ caller: 'carl', from: 'here through service services' });
   expect(line).not.toHaveProperty('time');

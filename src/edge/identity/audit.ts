@@ -56,7 +56,7 @@ export interface AuditedAct extends Omit<AuditLine, 'result'> {
 }
 
 /** What a caller declared about a command: that it sells without a price, why it refunds without a fee, or whose call it carries out. */
-type Declared = Pick<pb.Routed.$Properties, 'noPrice' | 'auditReason' | 'auditSeller' | 'soldBy'>;
+type Declared = Partial<Pick<pb.Routed, 'noPrice' | 'auditReason' | 'auditSeller' | 'soldBy'>>;
 
 const ON_LENGTH_MAX = 1_024;
 const BUYER_LENGTH_MAX = 128;
@@ -133,10 +133,10 @@ function subjectOf(command: pb.Command): string {
 function detailOf({ setBlock, setSale, setRunning, amend, suspend, undoCheck }: pb.Command): string {
   if (undoCheck) return ` of ${undoCheck.buyer}: ${undoCheck.reason}`;
   if (suspend)
-    return [' invalid', ` suspended: ${suspend.reason}`, ' resumed', ' lifted'][suspend.action ?? 0] ?? '';
+    return [' invalid', ` suspended: ${suspend.reason}`, ' resumed', ' lifted'][suspend.action] ?? '';
   if (setRunning) {
-    const { arrivalS, departureS } = setRunning.delays ?? {};
-    const largestS = [arrivalS ?? [], departureS ?? []].flat().reduce((a, b) => Math.max(a, b), 0);
+    const { arrivalS, departureS } = setRunning.delays ?? new pb.Delays();
+    const largestS = [arrivalS, departureS].flat().reduce((a, b) => Math.max(a, b), 0);
     return ` up to ${largestS} s late`;
   }
   if (setSale)
@@ -200,7 +200,7 @@ export function auditedRequest(
   const on =
     path === ORDERS.setContact.path
       ? changedContacts(request as pb.Contact)
-      : fields.reference || fields.change?.reference || referenceOf(fields.order ?? {});
+      : fields.reference || fields.change?.reference || referenceOf(fields.order ?? new pb.OrderRef());
   return {
     ...auditedCall(caller, from, path, undefined),
     buyer: namedBuyerId(caller, buyer).slice(0, BUYER_LENGTH_MAX),
@@ -212,14 +212,14 @@ export function auditedRequest(
 /** The fields with which the requests about one buyer name that buyer and an order. */
 interface BuyerRequest {
   readonly buyer?: string;
-  readonly routed?: pb.Routed.$Properties | null;
+  readonly routed?: pb.Routed | null;
   readonly reference?: string;
   readonly change?: pb.QuoteChangeRequest['change'];
-  readonly order?: pb.OrderRef.$Properties | null;
+  readonly order?: pb.OrderRef | null;
   readonly auditSeller?: string;
 }
 
-const referenceOf = ({ run, orderId }: pb.OrderRef.$Properties): string =>
+const referenceOf = ({ run, orderId }: pb.OrderRef): string =>
   run && orderId ? `${run.line}/${run.train}/${run.date}/${orderId}` : '';
 
 const changedContacts = ({ keepEmail, keepWebhook }: pb.Contact): string =>
@@ -234,9 +234,9 @@ export function mayBeAudited(rule: RpcRules['audited'], caller: Caller): boolean
 }
 
 /** Converts a record that a service process has sent. The line names that process's identity, because the node cannot verify the rest. */
-export function reportedLine(service: Caller, record: pb.AuditRecord.$Properties): AuditLine {
+export function reportedLine(service: Caller, record: pb.AuditRecord): AuditLine {
   const name = (text: string | null | undefined): string => cut(text ?? '', BUYER_LENGTH_MAX);
-  const time = new Date(record.timeMs ?? 0);
+  const time = new Date(record.timeMs);
   return {
     ...(time.getTime() > 0 && { time: time.toISOString() }),
     caller: name(record.caller),
@@ -245,7 +245,7 @@ export function reportedLine(service: Caller, record: pb.AuditRecord.$Properties
     act: name(record.act),
     ...(record.buyer && { buyer: name(record.buyer) }),
     ...(record.seller && { seller: name(record.seller) }),
-    on: cut(record.on ?? '', ON_LENGTH_MAX),
+    on: cut(record.on, ON_LENGTH_MAX),
     result: name(record.result),
     ...(record.leftOut ? { leftOut: record.leftOut } : {}),
   };

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { COMMAND_KINDS, COMMANDS } from '../../proto/commands.js';
 import type { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { lineKey, plainKey } from '../../proto/keys.js';
 import { type CallerRole, prefixesProblem, ROLES } from '../../proto/principal.js';
 import { ADMIN, CLIENT_SERVICES, KV, ORDER_SERVICES, PEER, RPCS, TICKETS } from '../../proto/services.js';
@@ -22,7 +22,7 @@ const allowed = (check: () => void): boolean => {
 };
 const mayCall = (role: CallerRole, path: string): boolean => allowed(() => authoriseCall(role, path));
 const may = (role: CallerRole, kind: (typeof COMMAND_KINDS)[number]): boolean =>
-  allowed(() => authoriseCommand({ role }, { requestId: 'r', [kind]: {} }));
+  allowed(() => authoriseCommand({ role }, new pb.Command({ requestId: 'r', [kind]: {} })));
 
 describe('the permission tables', () => {
   it('have a row for every method that clients can call', () => {
@@ -103,10 +103,12 @@ describe('the permission tables', () => {
 
 describe('a refusal', () => {
   it('lists the allowed roles', () => {
-    expect(() => authoriseCommand({ role: 'buyer' }, { publish: {} })).toThrow(
+    expect(() => authoriseCommand({ role: 'buyer' }, new pb.Command({ publish: {} }))).toThrow(
       'a buyer may not publish trains, only railway, operator may',
     );
-    expect(() => authoriseCommand({ role: 'agency' }, { publish: {} })).toThrow('an agency may not');
+    expect(() => authoriseCommand({ role: 'agency' }, new pb.Command({ publish: {} }))).toThrow(
+      'an agency may not',
+    );
   });
 
   it('lets only the nodes change the replicated list of withdrawn holders', () => {
@@ -118,10 +120,10 @@ describe('a refusal', () => {
     ]) {
       for (const role of ROLES)
         expect(
-          allowed(() => authoriseCommand({ role }, command)),
+          allowed(() => authoriseCommand({ role }, new pb.Command(command))),
           role,
         ).toBe(false);
-      expect(allowed(() => authoriseCommand(WITHDRAWAL_WRITER, command))).toBe(true);
+      expect(allowed(() => authoriseCommand(WITHDRAWAL_WRITER, new pb.Command(command)))).toBe(true);
     }
     for (const role of ROLES) expect(prefixesProblem(role, WITHDRAWAL_WRITER.prefixes), role).toBeDefined();
   });
@@ -142,7 +144,7 @@ describe('a refusal', () => {
       ).toBe(mayUse);
       for (const change of changes)
         expect(
-          allowed(() => authoriseCommand({ role }, change)),
+          allowed(() => authoriseCommand({ role }, new pb.Command(change))),
           role,
         ).toBe(mayUse);
       expect(
@@ -154,25 +156,29 @@ describe('a refusal', () => {
 
   it('stops buyers from setting fares or refund amounts', () => {
     for (const role of ['buyer', 'seller'] as const) {
-      expect(() => authoriseCommand({ role }, { purchase: { fares: [1], currency: 'CNY' } })).toThrow(
-        /set fares/,
+      expect(() =>
+        authoriseCommand({ role }, new pb.Command({ purchase: { fares: [1], currency: 'CNY' } })),
+      ).toThrow(/set fares/);
+      expect(() => authoriseCommand({ role }, new pb.Command({ refund: { owed: 0 } }))).toThrow(
+        /only service, operator may/,
       );
-      expect(() => authoriseCommand({ role }, { refund: { owed: 0 } })).toThrow(/only service, operator may/);
-      expect(() => authoriseCommand({ role }, { refund: { evenIfChecked: true } })).toThrow(
+      expect(() => authoriseCommand({ role }, new pb.Command({ refund: { evenIfChecked: true } }))).toThrow(
         /checked tickets/,
       );
-      expect(() => authoriseCommand({ role }, { refund: {} })).not.toThrow();
+      expect(() => authoriseCommand({ role }, new pb.Command({ refund: {} }))).not.toThrow();
     }
     expect(() =>
-      authoriseCommand({ role: 'service' }, { purchase: { fares: [1], currency: 'CNY' } }),
+      authoriseCommand({ role: 'service' }, new pb.Command({ purchase: { fares: [1], currency: 'CNY' } })),
     ).not.toThrow();
   });
 
   it('cannot be bypassed with two bodies in one command', () => {
-    expect(() => authoriseCommand({ role: 'buyer' }, { purchase: {}, publish: {} })).toThrow(
+    expect(() => authoriseCommand({ role: 'buyer' }, new pb.Command({ purchase: {}, publish: {} }))).toThrow(
       /publish trains/,
     );
-    expect(() => authoriseCommand({ role: 'operator' }, { purchase: {}, publish: {} })).toThrow(/2 bodies/);
+    expect(() =>
+      authoriseCommand({ role: 'operator' }, new pb.Command({ purchase: {}, publish: {} })),
+    ).toThrow(/2 bodies/);
   });
 
   it('of publishing concerns commands that are audited', () => {
@@ -207,7 +213,9 @@ describe('a clerk', () => {
   });
 
   it("may not settle a buyer's request id", () => {
-    expect(allowed(() => authoriseCommand({ role: 'clerk' }, { getOutcome: { run: {} } }, true))).toBe(false);
+    expect(
+      allowed(() => authoriseCommand({ role: 'clerk' }, new pb.Command({ getOutcome: { run: {} } }), true)),
+    ).toBe(false);
   });
 });
 
@@ -228,9 +236,11 @@ describe('the role keys', () => {
       'Tickets/QueryStream',
     ]);
     expect(commandsOf('keys')).toEqual(COMMAND_KINDS.filter((kind) => /^kv|^getOutcome$/.test(kind)));
-    expect(allowed(() => authoriseCommand({ role: 'keys' }, { getOutcome: { run: {}, key: 'k' } }))).toBe(
-      false,
-    );
+    expect(
+      allowed(() =>
+        authoriseCommand({ role: 'keys' }, new pb.Command({ getOutcome: { run: {}, key: 'k' } })),
+      ),
+    ).toBe(false);
   });
 
   it('is held to its prefixes in every command that names a key', () => {
@@ -248,7 +258,7 @@ describe('the role keys', () => {
     for (const key of ['app/', 'app/a', '票¿1', 'app', 'apq/a', 'x/app/', ''])
       for (const command of commands(key))
         expect(
-          allowed(() => authoriseCommand(limited, command)),
+          allowed(() => authoriseCommand(limited, new pb.Command(command))),
           JSON.stringify(command),
         ).toBe(/^(app\/|票¿)/.test(key));
   });

@@ -33,7 +33,7 @@ const isKind = (field: string): field is CommandKind => Object.hasOwn(COMMANDS, 
  * @param command The result of decoding `bytes`.
  * @throws RailkvError INVALID_REQUEST
  */
-export function checkFirstBody(bytes: Uint8Array, command: pb.Command.$Properties): void {
+export function checkFirstBody(bytes: Uint8Array, command: pb.Command): void {
   const kind = KIND_OF_FIELD.get(bodyField(bytes));
   if (kind !== undefined && command[kind]) return;
   throw new RailkvError(
@@ -106,7 +106,7 @@ function outside(prefixes: readonly string[], fault: string, next: string): Rail
  * @param forOther True if the command is sent on behalf of a named buyer.
  * @throws RailkvError PERMISSION_DENIED or INVALID_REQUEST
  */
-export function authoriseCommand(rights: Rights, command: pb.Command.$Properties, forOther = false): void {
+export function authoriseCommand(rights: Rights, command: pb.Command, forOther = false): void {
   const { role } = rights;
   let bodies = 0;
   for (const kind of Object.keys(command)) {

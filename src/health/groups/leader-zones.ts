@@ -13,7 +13,7 @@ export interface LeaderZoneStatus extends LeaderZone {
 }
 
 export function leaderZoneStatuses({ cluster, groups }: ClusterView): LeaderZoneStatus[] {
-  const zones = leaderZonesFromWire(cluster.leaderZones);
+  const zones = leaderZonesFromWire(cluster.leaderZones ?? []);
   const zoneOf = new Map(cluster.nodes.map(({ nodeId, labels }) => [nodeId, labels.zone]));
   const statuses = new Map(
     [...zones].map(([line, zone]) => [line, { line, zone, groups: 0, outside: [] as number[] }]),

@@ -1,5 +1,7 @@
 /** The wanted and the actual replication of the groups, as the placement driver reports it, and the problems that it shows. */
+
 import type { OperationsApi, VoteCounts } from '../../client/index.js';
+import { pb } from '../../proto/index.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import type { ClusterView } from '../cluster-view.js';
@@ -38,24 +40,24 @@ export function replicationOf({
   nodes,
 }: Awaited<ReturnType<OperationsApi['nodes']>>): Replication {
   const { defaultReplicas, defaultAckQuorum, shapes, stalled, stalledCount, unexplainedLearners } =
-    replication ?? {};
+    replication ?? new pb.Replication();
   const staying = nodes
     .map(({ node }) => node)
     .filter((node) => ['active', 'draining'].includes(stateOf(node)));
   return {
-    defaults: { voters: defaultReplicas ?? 0, ackQuorum: defaultAckQuorum ?? 0 },
-    shapes: (shapes ?? []).map((shape) => ({
-      now: { voters: shape.voters ?? 0, ackQuorum: shape.ackQuorum ?? 0 },
-      wanted: { voters: shape.wantedVoters ?? 0, ackQuorum: shape.wantedAckQuorum ?? 0 },
-      keepsAckQuorum: shape.keepsAckQuorum ?? false,
-      count: shape.count ?? 0,
-      groups: shape.groups ?? [],
+    defaults: { voters: defaultReplicas, ackQuorum: defaultAckQuorum },
+    shapes: shapes.map((shape) => ({
+      now: { voters: shape.voters, ackQuorum: shape.ackQuorum },
+      wanted: { voters: shape.wantedVoters, ackQuorum: shape.wantedAckQuorum },
+      keepsAckQuorum: shape.keepsAckQuorum,
+      count: shape.count,
+      groups: shape.groups,
     })),
-    stalled: (stalled ?? []).map(({ group, text }) => ({ group: group ?? 0, text: text ?? '' })),
-    stalledCount: stalledCount ?? 0,
-    unexplained: (unexplainedLearners ?? []).map(({ group, nodeId }) => ({
-      group: group ?? 0,
-      node: nodeId ?? '',
+    stalled: stalled.map(({ group, text }) => ({ group, text })),
+    stalledCount,
+    unexplained: unexplainedLearners.map(({ group, nodeId }) => ({
+      group,
+      node: nodeId,
     })),
     stayingNodes: staying.length,
     unavailable: staying.flatMap((node) =>

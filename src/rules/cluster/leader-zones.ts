@@ -15,9 +15,8 @@ export interface LeaderZone {
 /** The preferred zones by line. The cluster's has the key ''. */
 export type LeaderZones = ReadonlyMap<string, string>;
 
-export const leaderZonesFromWire = (
-  wire: readonly pb.LeaderZone.$Properties[] | null | undefined,
-): LeaderZones => new Map((wire ?? []).map(({ line, zone }) => [line ?? '', zone ?? '']));
+export const leaderZonesFromWire = (wire: readonly pb.LeaderZone[]): LeaderZones =>
+  new Map(wire.map(({ line, zone }) => [line, zone]));
 
 export const leaderZonesToWire = (zones: LeaderZones): LeaderZone[] =>
   [...zones].map(([line, zone]) => ({ line, zone })).sort((a, b) => compareText(a.line, b.line));

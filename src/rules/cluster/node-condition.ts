@@ -36,27 +36,23 @@ export const hasFault = (condition: StatedCondition | undefined, fault: NodeFaul
 export const isOutvoted = (differing: number, reached: number): boolean => 2 * differing > reached;
 
 /** @returns undefined if the message has no condition */
-export function conditionFromWire(
-  wire: pb.NodeCondition.$Properties | null | undefined,
-): StatedCondition | undefined {
+export function conditionFromWire(wire: pb.NodeCondition | null | undefined): StatedCondition | undefined {
   if (!wire) return undefined;
   return {
-    canAcknowledge: wire.canAcknowledge ?? false,
-    shouldLead: wire.shouldLead ?? false,
-    faults: (wire.faults ?? []).map(({ reason, forMs }) => ({
+    canAcknowledge: wire.canAcknowledge,
+    shouldLead: wire.shouldLead,
+    faults: wire.faults.map(({ reason, forMs }) => ({
       reason: reason as NodeFaultReason,
-      forMs: forMs ?? 0,
+      forMs,
     })),
-    syncMs: wire.syncMs ?? 0,
-    unreachable: [...(wire.unreachable ?? [])],
-    clockDiffers: [...(wire.clockDiffers ?? [])],
-    clockAgrees: [...(wire.clockAgrees ?? [])],
+    syncMs: wire.syncMs,
+    unreachable: [...wire.unreachable],
+    clockDiffers: [...wire.clockDiffers],
+    clockAgrees: [...wire.clockAgrees],
   };
 }
 
-export const conditionToWire = (
-  condition: StatedCondition | undefined,
-): pb.NodeCondition.$Properties | null =>
+export const conditionToWire = (condition: StatedCondition | undefined): pb.NodeCondition | null =>
   condition === undefined
     ? null
     : {

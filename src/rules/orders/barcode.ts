@@ -98,7 +98,7 @@ function partsOf(code: string) {
   const barcode = content.length === 0 ? undefined : decoded(content);
   if (!barcode?.run) return undefined;
   const { keyId, buyer, orderId, createdMs, ticket: at, fromStation, toStation } = barcode;
-  const run = { line: barcode.run.line ?? '', train: barcode.run.train ?? '', date: barcode.run.date ?? '' };
+  const run = { line: barcode.run.line, train: barcode.run.train, date: barcode.run.date };
   const ticket: SignedTicket = {
     run,
     buyer,

@@ -10,10 +10,10 @@ export interface External {
 }
 
 /** Copies the fields, so that a decoded message and a caller's object give the same plain value. */
-export const externalOf = ({ reference, amount, currency }: pb.ExternalSale.$Properties): External => ({
-  reference: reference ?? '',
-  amount: amount ?? 0,
-  currency: currency ?? '',
+export const externalOf = ({ reference, amount, currency }: pb.ExternalSale): External => ({
+  reference,
+  amount,
+  currency,
 });
 
 /** One ticket's part of the amount. The tickets have equal parts, and the first ones get one more unit if a remainder is left. */

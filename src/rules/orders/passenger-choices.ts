@@ -18,11 +18,10 @@ export function parseSeatName(name: string): { coach: number; row: number; lette
   return letter === undefined ? undefined : { coach: Number(coach), row: Number(row), letter };
 }
 
-export const hasChoice = ({ seat, kind }: pb.Passenger.$Properties): boolean => !!(seat || kind);
+export const hasChoice = ({ seat, kind }: pb.Passenger): boolean => !!(seat || kind);
 
 /**
  * Whether a purchase asks for particular seats or names a kind of passenger. Nodes and services support these choices only from
  * the cluster level `lifeCycle` on (see versions.ts).
  */
-export const hasChoices = ({ passengers }: pb.Purchase.$Properties): boolean =>
-  passengers?.some(hasChoice) ?? false;
+export const hasChoices = ({ passengers }: pb.Purchase): boolean => passengers.some(hasChoice);

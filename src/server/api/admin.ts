@@ -40,7 +40,7 @@ type AdminCore = ChangingCore &
     'uptimeMs' | 'disk' | 'condition' | 'neighbours' | 'cache' | 'cachePressure' | 'exports' | 'orderCounts'
   >;
 
-function owedStatus(core: AdminCore): pb.OwedFigures.$Properties {
+function owedStatus(core: AdminCore): pb.OwedFigures {
   const stats = outboxStats(core);
   return {
     money: stats.owedMoney,
@@ -67,10 +67,7 @@ export class NodeAdminService implements AdminService {
     private readonly withdrawals?: WithdrawalText,
   ) {}
 
-  async nodeStatus(
-    _: Caller,
-    request: pb.NodeStatusRequest.$Properties,
-  ): Promise<pb.NodeStatusResponse.$Properties> {
+  async nodeStatus(_: Caller, request: pb.NodeStatusRequest): Promise<pb.NodeStatusResponse.$Properties> {
     const core = this.node.core;
     if (request.groups === true) for (const replica of core.host.replicas()) replica.catchUp();
     const replicas = [...core.host.replicas()].sort((a, b) => a.group - b.group);
@@ -142,11 +139,9 @@ export class NodeAdminService implements AdminService {
     };
   }
 
-  async *scanReplica(
-    request: pb.ScanReplicaRequest.$Properties,
-  ): AsyncIterable<pb.SnapshotChunk.$Properties> {
-    const group = request.group ?? 0;
-    const minIndex = request.minIndex ?? 0;
+  async *scanReplica(request: pb.ScanReplicaRequest): AsyncIterable<pb.SnapshotChunk.$Properties> {
+    const group = request.group;
+    const minIndex = request.minIndex;
     const { host, checks, exports } = this.node.core;
     const { clock } = this.node.core.env;
     const replica = host.get(group);
@@ -171,7 +166,7 @@ export class NodeAdminService implements AdminService {
    */
   async changeGroup(
     caller: Caller,
-    request: pb.ChangeGroupRequest.$Properties,
+    request: pb.ChangeGroupRequest,
     deadlineMs: number,
   ): Promise<pb.ChangeGroupResponse.$Properties> {
     return changeGroup(this.node.core, caller, request, deadlineMs);
@@ -182,11 +177,7 @@ export class NodeAdminService implements AdminService {
    * the replicas must not change while they are compared with the plan. See src/ops/recovery.
    * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, CHANGE_PENDING
    */
-  async recover(
-    _: Caller,
-    request: pb.RecoverRequest.$Properties,
-    deadlineMs: number,
-  ): Promise<pb.RecoverResponse.$Properties> {
+  async recover(_: Caller, request: pb.RecoverRequest, deadlineMs: number): Promise<pb.RecoverResponse> {
     if (this.#recovering)
       throw new RailkvError(
         'CHANGE_PENDING',
@@ -203,45 +194,35 @@ export class NodeAdminService implements AdminService {
     }
   }
 
-  async endLoss(
-    _: Caller,
-    request: pb.EndLossRequest.$Properties,
-    deadlineMs: number,
-  ): Promise<pb.EndLossResponse.$Properties> {
+  async endLoss(_: Caller, request: pb.EndLossRequest, deadlineMs: number): Promise<pb.EndLossResponse> {
     await endLoss(this.node.core, request, deadlineMs);
     return {};
   }
 
-  async mark(_: Caller, request: pb.MarkRequest.$Properties): Promise<pb.MarkResponse.$Properties> {
+  async mark(_: Caller, request: pb.MarkRequest): Promise<pb.MarkResponse> {
     return mark(this.node.core, request);
   }
 
-  async readLog(_: Caller, request: pb.ReadLogRequest.$Properties): Promise<pb.ReadLogResponse.$Properties> {
+  async readLog(_: Caller, request: pb.ReadLogRequest): Promise<pb.ReadLogResponse.$Properties> {
     return readLog(this.node.core, request);
   }
 
-  async reportGateway(
-    caller: Caller,
-    report: pb.GatewayReport.$Properties,
-  ): Promise<pb.ReportGatewayResponse.$Properties> {
+  async reportGateway(caller: Caller, report: pb.GatewayReport): Promise<pb.ReportGatewayResponse> {
     this.#gateways.add(caller.id, report, this.node.core.env.clock.monotonicMs());
     return {};
   }
 
-  async getWithdrawals(
-    _: Caller,
-    request: pb.GetWithdrawalsRequest.$Properties,
-  ): Promise<pb.GetWithdrawalsResponse.$Properties> {
+  async getWithdrawals(_: Caller, request: pb.GetWithdrawalsRequest): Promise<pb.GetWithdrawalsResponse> {
     const { digest = '', text = '' } = this.withdrawals ?? {};
-    return { digest, text: request.knownDigests?.includes(digest) ? '' : text };
+    return { digest, text: request.knownDigests.includes(digest) ? '' : text };
   }
 
   compact(): AsyncIterable<pb.CompactProgress.$Properties> {
     return compact(this.node.core);
   }
 
-  scrub(request: pb.ScrubRequest.$Properties): AsyncIterable<pb.ScrubProgress.$Properties> {
-    return scrub(this.node.core, request.groups ?? []);
+  scrub(request: pb.ScrubRequest): AsyncIterable<pb.ScrubProgress.$Properties> {
+    return scrub(this.node.core, request.groups);
   }
 
   async nodeTraffic(): Promise<pb.NodeTrafficResponse.$Properties> {
@@ -279,7 +260,7 @@ function ownEntry({ config }: AdminCore): pb.NodeDescriptor.$Properties {
 async function statusOfGroups(
   core: AdminCore,
   replicas: readonly HostedReplica[],
-  request: pb.NodeStatusRequest.$Properties,
+  request: pb.NodeStatusRequest,
 ): Promise<pb.GroupStatus.$Properties[]> {
   const groups: pb.GroupStatus.$Properties[] = [];
   for (const replica of replicas) {
@@ -342,7 +323,7 @@ function groupStatus(core: AdminCore, replica: HostedReplica): pb.GroupStatus.$P
 
 async function damagedStatus(
   core: AdminCore,
-  request: pb.NodeStatusRequest.$Properties,
+  request: pb.NodeStatusRequest,
 ): Promise<pb.GroupStatus.$Properties[]> {
   const groups: pb.GroupStatus.$Properties[] = [];
   for (const [group, damage] of [...core.damaged].sort(([a], [b]) => a - b)) {

@@ -30,10 +30,10 @@ interface Budget {
 export async function readAvailability(
   core: ReadingCore,
   cache: AvailabilityCache,
-  request: pb.ReadAvailabilityRequest.$Properties,
+  request: pb.ReadAvailabilityRequest,
   deadlineMs: number,
 ): Promise<Buffer> {
-  const [cursors, dates] = [request.cursors ?? [], new Set(request.dates)];
+  const [cursors, dates] = [request.cursors, new Set(request.dates)];
   const max = AVAILABILITY_MAX;
   if (cursors.length > max.groups || dates.size > max.dates)
     throw new RailkvError(
@@ -42,9 +42,9 @@ export async function readAvailability(
     );
   const budget = { runs: Math.min(request.limit || max.runs, max.runs), bytes: BYTES_MAX };
   const groups: Page[] = [];
-  const read = async (cursor: pb.AvailabilityCursor.$Properties): Promise<void> => {
+  const read = async (cursor: pb.AvailabilityCursor): Promise<void> => {
     try {
-      const routed = { group: cursor.group ?? 0 };
+      const routed = new pb.Routed({ group: cursor.group });
       const { value } = await readTickets(
         core,
         { routed },
@@ -59,7 +59,7 @@ export async function readAvailability(
   };
   const reads: Promise<void>[] = [];
   for (const cursor of cursors) {
-    const replica = core.registry.tickets(cursor.group ?? 0)?.replica;
+    const replica = core.registry.tickets(cursor.group)?.replica;
     if (replica === undefined) continue;
     replica.catchUp();
     const isUnchanged = !cursor.nextRun && cursor.revision === replica.machine.state.revisions.last;
@@ -90,7 +90,7 @@ const isReadable = ({ closed, machine: { state, splitOrdered } }: TicketReplica)
 function pager(
   core: ReadingCore,
   cache: AvailabilityCache,
-  cursor: pb.AvailabilityCursor.$Properties,
+  cursor: pb.AvailabilityCursor,
   dates: ReadonlySet<string>,
   budget: Budget,
 ): (replica: TicketReplica) => PreparedRead<Page | undefined> {

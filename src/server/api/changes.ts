@@ -34,7 +34,7 @@ import type { RegisteredLines } from './registered-lines.js';
 
 type FeedCore = ReadingCore & Pick<NodeCore, 'stopping'>;
 
-type Request = pb.ChangesRequest.$Properties;
+type Request = pb.ChangesRequest;
 type Response = pb.ChangesResponse.$Properties;
 
 /** A wait ends this long before the call's deadline, so that the caller receives its new cursor in time. */
@@ -92,7 +92,7 @@ export class NodeChangesService implements ChangesService {
     const startedMs = clock.monotonicMs();
     const lastMs = monotonicDeadline(clock, deadlineMs) - DEADLINE_MARGIN_MS;
     const after = (waitMs: number): number => Math.min(startedMs + waitMs, lastMs);
-    let waitsUntilMs = cursor === undefined && !request.ticket ? 0 : after(request.waitMs ?? 0);
+    let waitsUntilMs = cursor === undefined && !request.ticket ? 0 : after(request.waitMs);
     const catchesUpUntilMs = after(core.config.limits.sessionWaitMsMax);
     for (;;) {
       if (core.stopping)
@@ -130,7 +130,10 @@ export class NodeChangesService implements ChangesService {
     const { core } = this.node;
     if (this.scheduler === undefined) return await readTickets(core, request, deadlineMs, look);
     const fresh = (await readTickets(core, request, deadlineMs, () => NO_READ)).asOf;
-    const read = { level: pb.ReadLevel.READ_LEVEL_SESSION, minPosition: fresh.position ?? null };
+    const read = new pb.ReadOptions({
+      level: pb.ReadLevel.READ_LEVEL_SESSION,
+      minPosition: fresh.position ?? null,
+    });
     const { value, asOf } = await this.scheduler.run({ work: 'bulk', caller: caller.id, deadlineMs }, () =>
       readTickets(core, { ...request, read }, deadlineMs, look),
     );
@@ -149,7 +152,7 @@ function readsBacklog({ skipExisting, ticket }: Request, cursor: pb.ChangesCurso
 
 /** Returns the line that a new feed selects, if its range is exactly that of one line. */
 function followedLine({ range, cursor }: Request): string | undefined {
-  const line = cursor?.length ? undefined : lineOfKey(range?.start ?? NOTHING);
+  const line = cursor.length ? undefined : lineOfKey(range?.start ?? NOTHING);
   return line !== undefined && Buffer.compare(lineRange(line).end, range?.end ?? NOTHING) === 0
     ? line
     : undefined;
@@ -163,10 +166,10 @@ function checkedCursor(
   { config }: FeedCore,
   { range, waitMs, cursor }: Request,
 ): pb.ChangesCursor | undefined {
-  if (!range?.start?.length || (range.end?.length && Buffer.compare(range.start, range.end) >= 0))
+  if (!range?.start?.length || (range.end.length && Buffer.compare(range.start, range.end) >= 0))
     throw invalid('range', 'must have a start that is below its end');
-  if ((waitMs ?? 0) > CHANGES_WAIT_MS_MAX) throw invalid('wait_ms', `must be at most ${CHANGES_WAIT_MS_MAX}`);
-  if (!cursor?.length) return undefined;
+  if (waitMs > CHANGES_WAIT_MS_MAX) throw invalid('wait_ms', `must be at most ${CHANGES_WAIT_MS_MAX}`);
+  if (!cursor.length) return undefined;
   const decoded = decodeCursor(cursor);
   if (!decoded?.clusterId)
     throw invalid('cursor', 'is not one that the change feed has returned: pass it unchanged');
@@ -185,7 +188,7 @@ function decodeCursor(bytes: Uint8Array): pb.ChangesCursor | undefined {
   }
 }
 
-const endOf = (range: pb.KeyRange.$Properties | null | undefined): string =>
+const endOf = (range: pb.KeyRange | null | undefined): string =>
   range?.end?.length ? toLatin1(range.end) : NO_END;
 
 function feedRead(
@@ -201,7 +204,7 @@ function feedRead(
     start: toLatin1(range?.start ?? NOTHING),
     end: asked < owned ? asked : owned,
     limit: limitOf(limit, config.limits.changesPageItems),
-    ticket: ticket ?? '',
+    ticket,
     after: cursor?.after ?? 0,
     pass: cursor?.next.length ? { began: cursor.began, next: toLatin1(cursor.next) } : undefined,
   };

@@ -40,11 +40,11 @@ const RECORD_MS_MAX = 5_000;
 export async function changeGroup(
   core: ChangingCore,
   caller: Caller,
-  request: pb.ChangeGroupRequest.$Properties,
+  request: pb.ChangeGroupRequest,
   wallDeadlineMs: number,
 ): Promise<pb.ChangeGroupResponse.$Properties> {
   const { clock, random, log } = core.env;
-  const group = request.group ?? 0;
+  const group = request.group;
   const change = changeAsked(request);
   const call: RequestCall = {
     id: askerOf(request) || Math.floor(random.next() * 2 ** 52).toString(36),
@@ -149,22 +149,18 @@ function responseOf(
 }
 
 /** @throws RailkvError INVALID_REQUEST */
-function wantedVotersOf({
-  wantedVoters,
-  addReplica,
-  removeReplica,
-}: pb.ChangeGroupRequest.$Properties): number {
+function wantedVotersOf({ wantedVoters, addReplica, removeReplica }: pb.ChangeGroupRequest): number {
   if (wantedVoters && !removeReplica && (!addReplica || addReplica.learner))
     throw new RailkvError(
       'INVALID_REQUEST',
       'wanted_voters applies only when a voter is added or a replica is removed: leave it out',
     );
-  return wantedVoters ?? 0;
+  return wantedVoters;
 }
 
 /** @throws RailkvError INVALID_REQUEST */
-function askerOf({ askingId }: pb.ChangeGroupRequest.$Properties): string {
-  const asker = askingId ?? '';
+function askerOf({ askingId }: pb.ChangeGroupRequest): string {
+  const asker = askingId;
   if (asker.length > ASKING_ID_MAX)
     throw new RailkvError(
       'INVALID_REQUEST',
@@ -179,7 +175,7 @@ function askerOf({ askingId }: pb.ChangeGroupRequest.$Properties): string {
  * Returns the route of the group that a split at `key` created. It uses a local replica of that group if there is one, because
  * this node's copy of the routing table may not show the split yet.
  */
-function childRoute(core: ChangingCore, key: Uint8Array): pb.Route.$Properties | null {
+function childRoute(core: ChangingCore, key: Uint8Array): pb.Route | null {
   const child = beginningAt(core.host.replicas(), key);
   if (child !== undefined) return routeOf(child);
   const placed = core.view.groupForKey(key);

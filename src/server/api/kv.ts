@@ -16,17 +16,17 @@ export class NodeKvService implements KvService {
 
   async get(
     caller: Caller,
-    request: pb.KvGetRequest.$Properties,
+    request: pb.KvGetRequest,
     deadlineMs: number,
   ): Promise<pb.KvGetResponse.$Properties> {
-    if (request.key !== LEVEL_HOLD_KEY) authoriseKey(caller, request.key ?? '');
+    if (request.key !== LEVEL_HOLD_KEY) authoriseKey(caller, request.key);
     const { core } = this.node;
     return readResponse(core, latestByDefault(request), deadlineMs, ({ machine, group, isLeader }) => ({
       missing: () => missingKvGet(machine, request),
       read: () => {
         const response = kvGet(machine, request);
         if (isLeader && request.read?.level === pb.ReadLevel.READ_LEVEL_LINEARIZABLE)
-          core.registry.tickets(group)?.load.noteLinearizableRead(request.key ?? '');
+          core.registry.tickets(group)?.load.noteLinearizableRead(request.key);
         return response;
       },
     }));
@@ -34,11 +34,11 @@ export class NodeKvService implements KvService {
 
   async scan(
     caller: Caller,
-    request: pb.KvScanRequest.$Properties,
+    request: pb.KvScanRequest,
     deadlineMs: number,
   ): Promise<pb.KvScanResponse.$Properties> {
     authoriseRange(caller, {
-      start: plainKey(request.from ?? ''),
+      start: plainKey(request.from),
       end: request.to ? plainKey(request.to) : new Uint8Array(0),
     });
     return readResponse(this.node.core, latestByDefault(request), deadlineMs, ({ machine }) => ({

@@ -28,7 +28,7 @@ function requireFloor({ floor }: LogCore): void {
 }
 
 /** Must stay synchronous, because the pause has to begin and end at the instant of the marks. */
-export function mark(core: LogCore, request: pb.MarkRequest.$Properties): pb.MarkResponse.$Properties {
+export function mark(core: LogCore, request: pb.MarkRequest): pb.MarkResponse {
   requireFloor(core);
   if (request.pins) core.logReaders.pin(request.pins);
   if (request.report) core.logReaders.record(request.report);
@@ -42,7 +42,7 @@ export function mark(core: LogCore, request: pb.MarkRequest.$Properties): pb.Mar
   };
 }
 
-function markOf(core: LogCore, replica: HostedReplica): pb.ReplicaMark.$Properties {
+function markOf(core: LogCore, replica: HostedReplica): pb.ReplicaMark {
   const { raft } = replica;
   return {
     group: replica.group,
@@ -76,7 +76,7 @@ const rangeVersionOf = (core: LogCore, { group, meta }: HostedReplica): number =
 
 export async function readLog(
   core: LogCore,
-  request: pb.ReadLogRequest.$Properties,
+  request: pb.ReadLogRequest,
 ): Promise<pb.ReadLogResponse.$Properties> {
   requireFloor(core);
   const { clock } = core.env;
@@ -84,17 +84,17 @@ export async function readLog(
   const logs: pb.GroupLog.$Properties[] = [];
   const truncated: number[] = [];
   let bytes = 0;
-  for (const range of request.ranges ?? []) {
+  for (const range of request.ranges) {
     if (bytes >= RESPONSE_BYTES) return { logs, truncated, more: true };
-    const replica = core.host.get(range.group ?? 0);
+    const replica = core.host.get(range.group);
     if (replica === undefined || core.oldCopies.standsAside(replica)) continue;
-    const until = range.until ?? 0;
+    const until = range.until;
     // A follower that waited beyond its commit index would ask its leader, and so wake the group.
     const awaited = Math.min(until, replica.isLeader ? replica.raft.lastIndex : replica.raft.commit);
     const waitMs = waitUntilMs - clock.monotonicMs();
     if (replica.applied.index < awaited && waitMs > 0)
       await waitForApplied(replica, awaited, waitMs, clock).catch(() => undefined);
-    const log = await readGroup(core, replica, range.after ?? 0, until).catch((error: unknown) => {
+    const log = await readGroup(core, replica, range.after, until).catch((error: unknown) => {
       if (!(error instanceof StoreError)) throw error;
       replica.halt(`its log cannot be read: ${error.message}`);
       return undefined;

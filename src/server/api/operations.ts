@@ -7,7 +7,7 @@
  */
 
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { NODE_STATES, type NodeState, OPERATOR_RESULTS } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
 import { nodeToWire } from '../../shard/descriptor.js';
@@ -52,10 +52,7 @@ export class NodeOperationsService implements OperationsService {
     return { facts, cluster, workLists, latestReports: receivedReports, times, readiness, nowMs };
   }
 
-  async listNodes(
-    _: Caller,
-    request: pb.ListNodesRequest.$Properties,
-  ): Promise<pb.ListNodesResponse.$Properties> {
+  async listNodes(_: Caller, request: pb.ListNodesRequest): Promise<pb.ListNodesResponse> {
     const live = this.#live();
     return {
       revision: live.facts.revision,
@@ -66,13 +63,13 @@ export class NodeOperationsService implements OperationsService {
     };
   }
 
-  async getNode(_: Caller, request: pb.GetNodeRequest.$Properties): Promise<pb.GetNodeResponse.$Properties> {
+  async getNode(_: Caller, request: pb.GetNodeRequest): Promise<pb.GetNodeResponse> {
     const live = this.#live();
-    const node = live.facts.view.node(request.nodeId ?? '');
+    const node = live.facts.view.node(request.nodeId);
     if (node === undefined)
       throw new RailkvError(
         'NODE_NOT_FOUND',
-        `the cluster has no node ${request.nodeId ?? ''}: railkv node list shows them`,
+        `the cluster has no node ${request.nodeId}: railkv node list shows them`,
       );
     const { cluster, facts } = live;
     const leaving = groupImpacts(cluster, facts.settings, node.node, 'decommissioned');
@@ -88,9 +85,9 @@ export class NodeOperationsService implements OperationsService {
 
   async explainGroup(
     _: Caller,
-    request: pb.ExplainGroupRequest.$Properties,
+    request: pb.ExplainGroupRequest,
   ): Promise<pb.ExplainGroupResponse.$Properties> {
-    const group = request.group ?? 0;
+    const group = request.group;
     const explained = explainGroup(this.#live(), group);
     if (explained !== undefined) return explained;
     // GROUP_NOT_FOUND would be wrong here. It means that one node has no replica, so the client would try the other nodes.
@@ -99,12 +96,12 @@ export class NodeOperationsService implements OperationsService {
 
   async joinCluster(
     caller: Caller,
-    request: pb.JoinClusterRequest.$Properties,
+    request: pb.JoinClusterRequest,
     deadlineMs: number,
   ): Promise<pb.JoinClusterResponse.$Properties> {
     const joinNode = {
-      clusterId: request.clusterId ?? '',
-      node: request.node ?? {},
+      clusterId: request.clusterId,
+      node: request.node ?? new pb.NodeDescriptor(),
       inPlace: true,
     };
     const { revision } = await changePlacement(this.node.core, 'joined', caller, { joinNode }, deadlineMs);
@@ -122,9 +119,9 @@ export class NodeOperationsService implements OperationsService {
 
   async setNodeLabels(
     caller: Caller,
-    request: pb.SetNodeLabelsRequest.$Properties,
+    request: pb.SetNodeLabelsRequest,
     deadlineMs: number,
-  ): Promise<pb.SetNodeLabelsResponse.$Properties> {
+  ): Promise<pb.SetNodeLabelsResponse> {
     const { node, revision } = await changePlacement(
       this.node.core,
       'node',
@@ -136,7 +133,7 @@ export class NodeOperationsService implements OperationsService {
   }
 
   /** @throws RailkvError WOULD_STOP_SALES if some group cannot sell without the node, unless the request allows that */
-  async drainNode(caller: Caller, request: pb.ChangeNodeRequest.$Properties, deadlineMs: number) {
+  async drainNode(caller: Caller, request: pb.ChangeNodeRequest, deadlineMs: number) {
     const drain = (dryRun: boolean): Promise<pb.ChangeNodeResponse.$Properties> =>
       this.#setState('draining', ['active', 'draining'], caller, { ...request, dryRun }, deadlineMs);
     if (request.dryRun === true || request.allowOutage === true) return drain(request.dryRun === true);
@@ -144,7 +141,7 @@ export class NodeOperationsService implements OperationsService {
       throw new RailkvError('NO_LEADER', `group 0 is recording the drain of ${this.#draining}: try again`, {
         retryAfterMs: 200,
       });
-    this.#draining = request.nodeId ?? '';
+    this.#draining = request.nodeId;
     try {
       const outage = (await drain(true)).arithmetic?.outage;
       if (outage) throw new RailkvError('WOULD_STOP_SALES', `${outage}: nothing was changed`);
@@ -154,11 +151,11 @@ export class NodeOperationsService implements OperationsService {
     }
   }
 
-  undrainNode(caller: Caller, request: pb.ChangeNodeRequest.$Properties, deadlineMs: number) {
+  undrainNode(caller: Caller, request: pb.ChangeNodeRequest, deadlineMs: number) {
     return this.#setState('active', ['draining', 'active'], caller, request, deadlineMs);
   }
 
-  decommissionNode(caller: Caller, request: pb.ChangeNodeRequest.$Properties, deadlineMs: number) {
+  decommissionNode(caller: Caller, request: pb.ChangeNodeRequest, deadlineMs: number) {
     return this.#setState(
       'decommissioning',
       ['active', 'draining', 'decommissioning'],
@@ -168,7 +165,7 @@ export class NodeOperationsService implements OperationsService {
     );
   }
 
-  recommissionNode(caller: Caller, request: pb.ChangeNodeRequest.$Properties, deadlineMs: number) {
+  recommissionNode(caller: Caller, request: pb.ChangeNodeRequest, deadlineMs: number) {
     return this.#setState('active', ['decommissioning', 'active'], caller, request, deadlineMs);
   }
 
@@ -220,7 +217,7 @@ export class NodeOperationsService implements OperationsService {
    */
   #previewState(asked: pb.SetNodeState.$Properties, state: NodeState): pb.ChangeNodeResponse.$Properties {
     const machine = this.#machine;
-    const checked = machine.checkNodeState(asked);
+    const checked = machine.checkNodeState(new pb.SetNodeState(asked));
     if (checked.kind === 'refused') throw new RailkvError(checked.reason, checked.message);
     const { held } = checked;
     const { cluster, facts } = this.#live();
@@ -240,26 +237,20 @@ export class NodeOperationsService implements OperationsService {
     };
   }
 
-  async listOperators(
-    _: Caller,
-    request: pb.ListOperatorsRequest.$Properties,
-  ): Promise<pb.ListOperatorsResponse.$Properties> {
+  async listOperators(_: Caller, request: pb.ListOperatorsRequest): Promise<pb.ListOperatorsResponse> {
     const { operators } = this.#machine;
     const { history, byGroup, group, nodeId } = request;
     const limit = Math.min(LISTED_MAX, request.limit || LISTED);
     const found = (history === true ? operators.history() : operators.running()).filter(
       (operator) =>
-        (byGroup !== true || (operator.node === '' && operator.group === (group ?? 0))) &&
+        (byGroup !== true || (operator.node === '' && operator.group === group)) &&
         (!nodeId || touches(operator, nodeId)),
     );
     return { operators: found.slice(0, limit).map(operatorToWire), more: found.length > limit };
   }
 
-  async getOperator(
-    _: Caller,
-    request: pb.GetOperatorRequest.$Properties,
-  ): Promise<pb.GetOperatorResponse.$Properties> {
-    const id = request.operatorId ?? 0;
+  async getOperator(_: Caller, request: pb.GetOperatorRequest): Promise<pb.GetOperatorResponse> {
+    const id = request.operatorId;
     const operator = this.#machine.operators.get(id);
     if (operator === undefined)
       throw new RailkvError(
@@ -271,12 +262,12 @@ export class NodeOperationsService implements OperationsService {
 
   async cancelOperator(
     caller: Caller,
-    request: pb.CancelOperatorRequest.$Properties,
+    request: pb.CancelOperatorRequest,
     deadlineMs: number,
-  ): Promise<pb.CancelOperatorResponse.$Properties> {
+  ): Promise<pb.CancelOperatorResponse> {
     const ends = [
       {
-        operatorId: request.operatorId ?? 0,
+        operatorId: request.operatorId,
         result: OPERATOR_RESULTS.indexOf('cancelled'),
         message: `cancelled by ${caller.id}`,
       },
@@ -300,11 +291,11 @@ export class NodeOperationsService implements OperationsService {
 
   async setMaintenance(
     caller: Caller,
-    request: pb.SetMaintenanceRequest.$Properties,
+    request: pb.SetMaintenanceRequest,
     deadlineMs: number,
-  ): Promise<pb.SetMaintenanceResponse.$Properties> {
+  ): Promise<pb.SetMaintenanceResponse> {
     const { on, repairs, reason } = request;
-    const maintenance = { on: on ?? false, repairs: repairs ?? false, reason: reason ?? '' };
+    const maintenance = { on, repairs, reason };
     const { settings } = await changePlacement(
       this.node.core,
       'settings',
@@ -317,9 +308,9 @@ export class NodeOperationsService implements OperationsService {
 
   async setLeaderZone(
     caller: Caller,
-    setLeaderZone: pb.SetLeaderZoneRequest.$Properties,
+    setLeaderZone: pb.SetLeaderZoneRequest,
     deadlineMs: number,
-  ): Promise<pb.SetLeaderZoneResponse.$Properties> {
+  ): Promise<pb.SetLeaderZoneResponse> {
     const { revision } = await changePlacement(
       this.node.core,
       'noted',
@@ -332,9 +323,9 @@ export class NodeOperationsService implements OperationsService {
 
   async setReplication(
     caller: Caller,
-    request: pb.SetReplicationRequest.$Properties,
+    request: pb.SetReplicationRequest,
     deadlineMs: number,
-  ): Promise<pb.SetReplicationResponse.$Properties> {
+  ): Promise<pb.SetReplicationResponse> {
     const { core } = this.node;
     const plan = this.#machine.planReplication(request);
     if (plan.kind === 'refused') throw new RailkvError(plan.reason, plan.message);
@@ -345,15 +336,15 @@ export class NodeOperationsService implements OperationsService {
     return { replicas, ackQuorum, changed, groups: groups.size };
   }
 
-  async getSettings(): Promise<pb.GetSettingsResponse.$Properties> {
+  async getSettings(): Promise<pb.GetSettingsResponse> {
     return { settings: settingsToWire(this.#machine.settings) };
   }
 
   async setSettings(
     caller: Caller,
-    request: pb.SetSettingsRequest.$Properties,
+    request: pb.SetSettingsRequest,
     deadlineMs: number,
-  ): Promise<pb.SetSettingsResponse.$Properties> {
+  ): Promise<pb.SetSettingsResponse> {
     const { settings } = await changePlacement(
       this.node.core,
       'settings',

@@ -44,7 +44,7 @@ export class NodeOutboxService implements OutboxService {
 
   async listOwed(
     _: Caller,
-    request: pb.ListOwedRequest.$Properties,
+    request: pb.ListOwedRequest,
     deadlineMs: number,
   ): Promise<pb.ListOwedResponse.$Properties> {
     const max = limitOf(request.limit, LISTED);
@@ -65,7 +65,7 @@ export class NodeOutboxService implements OutboxService {
       asked.reduce((sum, kinds) => sum + countOf(total, kinds[which]), 0);
     const oldest = asked.map(({ waits }) => sinceMsOf(total, waits)).filter((each) => each > 0);
     return {
-      orders: await this.#oldest(parts, max, request.fromMs ?? 0, deadlineMs - MARGIN_MS),
+      orders: await this.#oldest(parts, max, request.fromMs, deadlineMs - MARGIN_MS),
       waiting: count('waits'),
       givenUp: count('givenUp'),
       oldestMs: oldest.length === 0 ? 0 : Math.min(...oldest),

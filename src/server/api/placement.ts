@@ -16,7 +16,7 @@ import type { NodeRef } from '../host/node/node-core.js';
 import { lossOf } from '../host/replica/host-row.js';
 import type { PlacementService } from '../node-api.js';
 import { changePlacement, placementHere, placementLeader } from './placement-leader.js';
-import { readAt } from './reads.js';
+import { LINEARIZABLE, readAt } from './reads.js';
 import { type LinesCore, registeredAmong } from './registered-lines.js';
 import type { ResponseCache } from './response-cache.js';
 
@@ -46,20 +46,19 @@ export class NodePlacementService implements PlacementService {
    */
   async getRoutes(
     _: Caller,
-    request: pb.GetRoutesRequest.$Properties,
+    request: pb.GetRoutesRequest,
     deadlineMs: number,
   ): Promise<pb.GetRoutesResponse.$Properties> {
     const { core } = this.node;
-    if (request.checkLines?.length)
+    if (request.checkLines.length)
       return { registeredLines: await registeredAmong(core, request.checkLines, deadlineMs) };
     const { view, host } = core;
     const leaderOf = (group: number): number => host.get(group)?.leader ?? 0;
     const known = view.routes(request, leaderOf);
-    if (known.routes?.length || !request.keys?.length) return known;
+    if (known.routes?.length || !request.keys.length) return known;
     const placement = request.confirmMissing ? placementHere(core) : core.placement;
     if (placement === undefined) return known;
-    const level = pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
-    const { value } = await readAt(core, placement, { level }, deadlineMs, () => ({
+    const { value } = await readAt(core, placement, LINEARIZABLE, deadlineMs, () => ({
       missing: () => placement.machine.missing(NOTHING),
       read: () => placement.machine.view.routes(request, leaderOf),
     }));
@@ -68,7 +67,7 @@ export class NodePlacementService implements PlacementService {
 
   async registerLines(
     caller: Caller,
-    request: pb.RegisterLinesRequest.$Properties,
+    request: pb.RegisterLinesRequest,
     deadlineMs: number,
   ): Promise<pb.RegisterLinesResponse.$Properties> {
     const { core } = this.node;
@@ -78,7 +77,7 @@ export class NodePlacementService implements PlacementService {
     if (refusal !== undefined) throw new RailkvError(refusal.reason, refusal.message);
     // Until every node has reported, the state machine refuses new groups itself.
     const lost = machine.reconciledEpoch < meta.recoveryEpoch ? [] : lostCandidates(machine);
-    const addsLine = request.lines?.some(({ line }) => view.groupForLine(line ?? '') === undefined);
+    const addsLine = request.lines.some(({ line }) => view.groupForLine(line) === undefined);
     if (lost.length > 0 && addsLine)
       throw new RailkvError(
         'RECOVERY_PENDING',
@@ -99,18 +98,18 @@ export class NodePlacementService implements PlacementService {
 
   async recordFares(
     caller: Caller,
-    recordFares: pb.RecordFaresRequest.$Properties,
+    recordFares: pb.RecordFaresRequest,
     deadlineMs: number,
-  ): Promise<pb.RecordFaresResponse.$Properties> {
+  ): Promise<pb.RecordFaresResponse> {
     const { revision } = await changePlacement(this.node.core, 'noted', caller, { recordFares }, deadlineMs);
     return { revision };
   }
 
   async liftSalesStop(
     caller: Caller,
-    _: pb.LiftSalesStopRequest.$Properties,
+    _: pb.LiftSalesStopRequest,
     deadlineMs: number,
-  ): Promise<pb.LiftSalesStopResponse.$Properties> {
+  ): Promise<pb.LiftSalesStopResponse> {
     const { revision } = await changePlacement(
       this.node.core,
       'noted',
@@ -123,7 +122,7 @@ export class NodePlacementService implements PlacementService {
 
   async changeRoom(
     caller: Caller,
-    changeRoom: pb.ChangeRoomRequest.$Properties,
+    changeRoom: pb.ChangeRoomRequest,
     deadlineMs: number,
   ): Promise<pb.ChangeRoomResponse.$Properties> {
     const { revision, room } = await changePlacement(
@@ -136,30 +135,32 @@ export class NodePlacementService implements PlacementService {
     return { revision, ...(room && { room: roomSettingsToWire(room) }) };
   }
 
-  async findStations(
-    _: Caller,
-    request: pb.FindStationsRequest.$Properties,
-    deadlineMs: number,
-  ): Promise<Buffer> {
+  async findStations(_: Caller, request: pb.FindStationsRequest, deadlineMs: number): Promise<Buffer> {
     const { core } = this.node;
     const replica = placementHere(core);
     const { machine } = replica;
-    const { value } = await readAt(core, replica, { level: request.level ?? null }, deadlineMs, (index) => ({
-      missing: () => machine.missing(NOTHING),
-      read: () => {
-        const today = this.#today();
-        const name = JSON.stringify([
-          request.stations,
-          request.wider,
-          request.suggestions,
-          request.transfers,
-          today,
-        ]);
-        return this.answers.whole(machine, index, name, () =>
-          PLACEMENT.findStations.responseSerialize(machine.findStations(request, today)),
-        );
-      },
-    }));
+    const { value } = await readAt(
+      core,
+      replica,
+      new pb.ReadOptions({ level: request.level }),
+      deadlineMs,
+      (index) => ({
+        missing: () => machine.missing(NOTHING),
+        read: () => {
+          const today = this.#today();
+          const name = JSON.stringify([
+            request.stations,
+            request.wider,
+            request.suggestions,
+            request.transfers,
+            today,
+          ]);
+          return this.answers.whole(machine, index, name, () =>
+            PLACEMENT.findStations.responseSerialize(machine.findStations(request, today)),
+          );
+        },
+      }),
+    );
     return value;
   }
 

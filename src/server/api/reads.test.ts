@@ -32,7 +32,10 @@ async function waitOf(leaderNode: string | undefined, isReachable: boolean): Pro
     return { cancel() {} };
   };
   const node = nodeWith({ ...env.clock, after }, isReachable);
-  const options = { level: pb.ReadLevel.READ_LEVEL_SESSION, minPosition: { group: 2, index: 6 } };
+  const options = new pb.ReadOptions({
+    level: pb.ReadLevel.READ_LEVEL_SESSION,
+    minPosition: { group: 2, index: 6 },
+  });
   const read = readAt(node, replica as unknown as ReadableReplica, options, Number.POSITIVE_INFINITY, never);
   await expect(read).rejects.toMatchObject({ reason: 'READ_TOO_OLD' });
   return waitMs;
@@ -71,7 +74,10 @@ describe('a session read', () => {
     const read = readAt(
       nodeWith(clock, true),
       replica as unknown as ReadableReplica,
-      { level: pb.ReadLevel.READ_LEVEL_SESSION, minPosition: { group: 2, index: 2 ** 50 } },
+      new pb.ReadOptions({
+        level: pb.ReadLevel.READ_LEVEL_SESSION,
+        minPosition: { group: 2, index: 2 ** 50 },
+      }),
       Number.POSITIVE_INFINITY,
       never,
     );

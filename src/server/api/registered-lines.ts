@@ -16,7 +16,7 @@ import { nodesHosting } from '../host/hosting-nodes.js';
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import type { ForwardingService } from '../node-api.js';
 import { type PlacementCore, placementHere } from './placement-leader.js';
-import { type ReadingCore, type RoutedRead, readAt, readTickets } from './reads.js';
+import { LINEARIZABLE, type ReadingCore, type RoutedRead, readAt, readTickets } from './reads.js';
 
 export type LinesCore = ReadingCore & PlacementCore & Pick<NodeCore, 'agent'>;
 
@@ -72,7 +72,7 @@ export class RegisteredLines {
     // A replica that has just been opened has not loaded the list of its lines yet.
     const { value: isUnconfirmed } = await readTickets(
       this.node.core,
-      { routed: { group } },
+      { routed: new pb.Routed({ group }) },
       deadlineMs,
       ({ machine }) => ({
         missing: () => machine.state.missingResident(),
@@ -126,7 +126,7 @@ export class RegisteredLines {
       request: getRoutes.requestSerialize({ checkLines }),
     };
     const { response } = await this.forwarder.forward(LOOKUP_CALLER, core.config.nodeId, asked, deadlineMs);
-    return getRoutes.responseDeserialize(Buffer.from(response ?? [])).registeredLines;
+    return getRoutes.responseDeserialize(Buffer.from(response)).registeredLines;
   }
 }
 
@@ -142,8 +142,7 @@ export async function registeredAmong(
   const replica = placementHere(core);
   const isRegistered = (line: string): boolean => replica.machine.hasLine(line);
   if (lines.every(isRegistered)) return lines;
-  const level = pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
-  const { value } = await readAt(core, replica, { level }, deadlineMs, () => ({
+  const { value } = await readAt(core, replica, LINEARIZABLE, deadlineMs, () => ({
     missing: () => replica.machine.missing(new Uint8Array()),
     read: () => lines.filter(isRegistered),
   }));

@@ -8,7 +8,12 @@ import { publish, purchase, RUN, T0 } from '../../store/tickets/testing/commands
 import { Replica } from '../../store/tickets/testing/replica.js';
 import { ResponseCache } from './response-cache.js';
 
-const SEARCH = { line: RUN.line, fromStation: 'JNK', toStation: 'AOH', date: RUN.date };
+const SEARCH = new pb.QueryLineRequest({
+  line: RUN.line,
+  fromStation: 'JNK',
+  toStation: 'AOH',
+  date: RUN.date,
+});
 const KEPT = 2 ** 20;
 
 function onSale(): Replica {
@@ -46,7 +51,9 @@ it('reuses a response until an entry is applied, and then reflects that entry im
   const first = ask(answers, replica, searchQuestion(SEARCH));
   expect(first.prepared).toBe(1);
   expect(leftIn(tell(first.answer, 0))).toBe(5);
-  expect(ask(answers, replica, searchQuestion({ ...SEARCH })).answer).toBe(first.answer);
+  expect(ask(answers, replica, searchQuestion(new pb.QueryLineRequest({ ...SEARCH }))).answer).toBe(
+    first.answer,
+  );
   replica.one(T0, purchase());
   const second = ask(answers, replica, searchQuestion(SEARCH));
   expect(second.prepared).toBe(0);
@@ -94,7 +101,8 @@ it('does not share responses between state machines at the same index', () => {
 it('evicts rarely requested responses', () => {
   const replica = onSale();
   const answers = new ResponseCache(64 * 1_024);
-  const rare = (which: number): Question => searchQuestion({ ...SEARCH, train: `X${which}` });
+  const rare = (which: number): Question =>
+    searchQuestion(new pb.QueryLineRequest({ ...SEARCH, train: `X${which}` }));
   ask(answers, replica, rare(0));
   for (let which = 1; which < 200; which += 1) {
     ask(answers, replica, rare(which));

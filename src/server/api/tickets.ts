@@ -34,13 +34,13 @@ export class NodeTicketsService implements TicketsService {
 
   execute(
     caller: Caller,
-    request: pb.ExecuteRequest.$Properties,
+    request: pb.ExecuteRequest,
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<pb.Outcome.$Properties> {
     return new Promise((resolve) => {
       const { routed, command } = request;
-      const commands = [{ sequence: 0, routed: routed ?? null, command: command ?? NOTHING }];
+      const commands = [{ sequence: 0, routed: routed ?? null, command }];
       this.executeBatch(
         caller,
         { commands },
@@ -55,14 +55,14 @@ export class NodeTicketsService implements TicketsService {
 
   executeBatch(
     caller: Caller,
-    batch: pb.CommandBatch.$Properties,
+    batch: pb.CommandBatch,
     deadlineMs: number,
     reply: Reply,
     signal?: AbortSignal,
   ): void {
     const { env, registry } = this.node.core;
     const deadline = monotonicDeadline(env.clock, deadlineMs);
-    for (const { group, buyer, passed, commands } of partsOf(batch.commands ?? [])) {
+    for (const { group, buyer, passed, commands } of partsOf(batch.commands)) {
       try {
         const proposals = registry.tickets(group);
         if (proposals === undefined) throw unservedGroup(this.node.core, group);
@@ -88,7 +88,7 @@ export class NodeTicketsService implements TicketsService {
         proposals.submit(submission);
       } catch (error) {
         const failure = failureOf(error, env.log);
-        const outcomes = commands.map(({ sequence }) => ({ sequence: sequence ?? 0, failure }));
+        const outcomes = commands.map(({ sequence }) => ({ sequence, failure }));
         env.clock.soon(() => reply(outcomes));
       }
     }
@@ -96,7 +96,7 @@ export class NodeTicketsService implements TicketsService {
 
   async #submitIfRegistered(
     submission: Submission,
-    item: pb.SequencedCommand.$Properties,
+    item: pb.SequencedCommand,
     line: string,
     deadlineMs: number,
   ): Promise<void> {
@@ -105,11 +105,11 @@ export class NodeTicketsService implements TicketsService {
       await this.lines.confirm(groupOf(item), line, deadlineMs);
       this.#submitAgain(submission, item);
     } catch (error) {
-      submission.reply([{ sequence: item.sequence ?? 0, failure: failureOf(error, log) }]);
+      submission.reply([{ sequence: item.sequence, failure: failureOf(error, log) }]);
     }
   }
 
-  #submitAgain(submission: Submission, item: pb.SequencedCommand.$Properties): void {
+  #submitAgain(submission: Submission, item: pb.SequencedCommand): void {
     const { registry, checks } = this.node.core;
     const proposals = registry.tickets(groupOf(item));
     if (proposals === undefined) throw checks.absent(groupOf(item));
@@ -126,17 +126,17 @@ export class NodeTicketsService implements TicketsService {
    */
   async #refuseUnlessStored(
     { unlessStored: _, ...unchecked }: Submission,
-    item: pb.SequencedCommand.$Properties,
+    item: pb.SequencedCommand,
     refusal: RailkvError,
     deadlineMs: number,
   ): Promise<void> {
     const { core } = this.node;
-    const { requestId, notAfterMs, purchase, confirm } = pb.Command.decode(item.command ?? NOTHING);
-    const request = {
+    const { requestId, notAfterMs, purchase, confirm } = pb.Command.decode(item.command);
+    const request = new pb.GetOrderRequest({
       routed: item.routed ?? null,
       read: { level: pb.ReadLevel.READ_LEVEL_LINEARIZABLE },
       order: confirm?.order ?? { run: purchase?.run ?? null, orderId: requestId },
-    };
+    });
     try {
       const { order } = await readResponse(core, request, deadlineMs, ({ machine }) => ({
         missing: () => missingOrder(machine, request),
@@ -152,18 +152,18 @@ export class NodeTicketsService implements TicketsService {
     } catch (error) {
       const isNew = !confirm && error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND';
       const failure = failureOf(isNew ? refusal : error, core.env.log);
-      unchecked.reply([{ sequence: item.sequence ?? 0, failure }]);
+      unchecked.reply([{ sequence: item.sequence, failure }]);
     }
   }
 
-  async queryLine(_: Caller, request: pb.QueryLineRequest.$Properties, deadlineMs: number): Promise<Buffer> {
+  async queryLine(_: Caller, request: pb.QueryLineRequest, deadlineMs: number): Promise<Buffer> {
     const question = searchQuestion(request);
     return this.lines.guard(request, request.line, deadlineMs, () =>
       this.answers.respond(this.node.core, request, deadlineMs, question, pb.QueryLineResponse),
     );
   }
 
-  async getRun(_: Caller, request: pb.GetRunRequest.$Properties, deadlineMs: number): Promise<Buffer> {
+  async getRun(_: Caller, request: pb.GetRunRequest, deadlineMs: number): Promise<Buffer> {
     const question = runQuestion(request);
     return this.lines.guard(request, request.run?.line, deadlineMs, () =>
       this.answers.respond(this.node.core, request, deadlineMs, question, pb.GetRunResponse),
@@ -172,7 +172,7 @@ export class NodeTicketsService implements TicketsService {
 
   async listRuns(
     _: Caller,
-    request: pb.ListRunsRequest.$Properties,
+    request: pb.ListRunsRequest,
     deadlineMs: number,
   ): Promise<pb.ListRunsResponse.$Properties> {
     return this.lines.guard(request, request.line, deadlineMs, () =>
@@ -185,29 +185,25 @@ export class NodeTicketsService implements TicketsService {
 
   async getTimetable(
     _: Caller,
-    request: pb.GetTimetableRequest.$Properties,
+    request: pb.GetTimetableRequest,
     deadlineMs: number,
   ): Promise<pb.GetTimetableResponse.$Properties> {
     return this.lines.guard(request, request.line, deadlineMs, () =>
       readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
         missing: () => missingListRuns(machine, request),
-        read: () => timetablePage(machine.state.line(request.line ?? ''), request),
+        read: () => timetablePage(machine.state.line(request.line), request),
       })),
     );
   }
 
-  readAvailability(
-    _: Caller,
-    request: pb.ReadAvailabilityRequest.$Properties,
-    deadlineMs: number,
-  ): Promise<Buffer> {
+  readAvailability(_: Caller, request: pb.ReadAvailabilityRequest, deadlineMs: number): Promise<Buffer> {
     return readAvailability(this.node.core, this.#availability, request, deadlineMs);
   }
 
   /** A caller sees only its own orders. A seller also sees the orders of the buyer that the request names. */
   async getOrder(
     caller: Caller,
-    request: pb.GetOrderRequest.$Properties,
+    request: pb.GetOrderRequest,
     deadlineMs: number,
   ): Promise<pb.GetOrderResponse.$Properties> {
     const owner = actingFor(caller, request.routed?.buyer).caller;
@@ -221,7 +217,7 @@ export class NodeTicketsService implements TicketsService {
 
   async listOrders(
     { id, role }: Caller,
-    request: pb.ListOrdersRequest.$Properties,
+    request: pb.ListOrdersRequest,
     deadlineMs: number,
   ): Promise<pb.ListOrdersResponse.$Properties> {
     return this.lines.guard(request, request.run?.line, deadlineMs, () =>
@@ -234,11 +230,11 @@ export class NodeTicketsService implements TicketsService {
 
   async previewAmend(
     _: Caller,
-    request: pb.PreviewAmendRequest.$Properties,
+    request: pb.PreviewAmendRequest,
     deadlineMs: number,
   ): Promise<pb.PreviewAmendResponse.$Properties> {
     const { core } = this.node;
-    const amend = request.amend ?? {};
+    const amend = request.amend ?? new pb.Amend();
     return this.lines.guard(request, amend.run?.line, deadlineMs, () =>
       readResponse(core, request, deadlineMs, ({ machine, group }) => ({
         missing: () => missingPreview(machine, amend),
@@ -256,23 +252,21 @@ export class NodeTicketsService implements TicketsService {
   }
 }
 
-const NOTHING = new Uint8Array(0);
-
 /** The commands of a batch that are for one group, one buyer and one seller. */
 interface Part {
   readonly group: number;
   readonly buyer: string;
   /** The seller that the commands name. */
   readonly passed: string;
-  readonly commands: readonly pb.SequencedCommand.$Properties[];
+  readonly commands: readonly pb.SequencedCommand[];
 }
 
-const groupOf = ({ routed }: pb.SequencedCommand.$Properties): number => routed?.group ?? 0;
-const buyerOf = ({ routed }: pb.SequencedCommand.$Properties): string => routed?.buyer ?? '';
-const passedBy = ({ routed }: pb.SequencedCommand.$Properties): string => routed?.soldBy ?? '';
+const groupOf = ({ routed }: pb.SequencedCommand): number => routed?.group ?? 0;
+const buyerOf = ({ routed }: pb.SequencedCommand): string => routed?.buyer ?? '';
+const passedBy = ({ routed }: pb.SequencedCommand): string => routed?.soldBy ?? '';
 
 /** Splits a batch into its parts. There is a fast path, because nearly every batch has only one. */
-function partsOf(commands: readonly pb.SequencedCommand.$Properties[]): readonly Part[] {
+function partsOf(commands: readonly pb.SequencedCommand[]): readonly Part[] {
   const [first] = commands;
   if (first === undefined) return [];
   const whole = { group: groupOf(first), buyer: buyerOf(first), passed: passedBy(first), commands };
@@ -281,7 +275,7 @@ function partsOf(commands: readonly pb.SequencedCommand.$Properties[]): readonly
     commands.every((each) => groupOf(each) === group && buyerOf(each) === buyer && passedBy(each) === passed)
   )
     return [whole];
-  const parts = new Map<string, Part & { readonly commands: pb.SequencedCommand.$Properties[] }>();
+  const parts = new Map<string, Part & { readonly commands: pb.SequencedCommand[] }>();
   for (const each of commands) {
     const name = `${groupOf(each)} ${buyerOf(each).length} ${buyerOf(each)}${passedBy(each)}`;
     const part = parts.get(name);

@@ -49,9 +49,9 @@ export class ForwardedCalls {
    * Serves a call, unless it is not newer than the peer's latest, or was meant for an earlier process of this node. A duplicate must not run, because the client may have received a
    * refusal for the original.
    */
-  take(peer: string, incarnation: number, call: pb.ForwardedCall.$Properties): void {
+  take(peer: string, incarnation: number, call: pb.ForwardedCall): void {
     if (call.toIncarnation && call.toIncarnation !== this.node.core.store.incarnation) return;
-    const id = call.id ?? 0;
+    const id = call.id;
     const latest = this.#latest.get(peer);
     if (latest?.incarnation === incarnation && id <= latest.id) return;
     this.#latest.set(peer, { incarnation, id });
@@ -74,7 +74,7 @@ export class ForwardedCalls {
   run(
     { id, role, prefixes = [] }: Caller,
     from: string,
-    asked: pb.ForwardRequest.$Properties,
+    asked: pb.ForwardRequest,
     deadlineMs: number,
     signal: AbortSignal,
   ): Promise<Buffer> {

@@ -41,7 +41,7 @@ interface Waiting {
   readonly bytes: number;
   /** In monotonic milliseconds. */
   readonly deadlineMs: number;
-  readonly resolve: (response: pb.ForwardResponse.$Properties) => void;
+  readonly resolve: (response: pb.ForwardResponse) => void;
   readonly reject: (error: RailkvError) => void;
 }
 
@@ -60,13 +60,13 @@ export class Forwarder implements ForwardingService {
   async forward(
     caller: Caller,
     from: string,
-    asked: pb.ForwardRequest.$Properties,
+    asked: pb.ForwardRequest,
     wallDeadlineMs: number,
     signal?: AbortSignal,
-  ): Promise<pb.ForwardResponse.$Properties> {
+  ): Promise<pb.ForwardResponse> {
     const { env, liveness } = this.node.core;
-    const node = asked.nodeId ?? '';
-    const bytes = asked.request?.length ?? 0;
+    const node = asked.nodeId;
+    const bytes = asked.request.length;
     if (signal?.aborted === true) throw this.#notSent(node, 'the call was cancelled');
     const usage = this.#admit(caller, asked, node, bytes);
     const deadlineMs = monotonicDeadline(env.clock, wallDeadlineMs);
@@ -87,7 +87,7 @@ export class Forwarder implements ForwardingService {
       throw this.#notSent(node, 'it has no connection to that node');
     const cancel = (): void => this.#cancel(node, id);
     signal?.addEventListener('abort', cancel);
-    return await new Promise<pb.ForwardResponse.$Properties>((resolve, reject) => {
+    return await new Promise<pb.ForwardResponse>((resolve, reject) => {
       this.#waiting.set(id, {
         usage,
         node,
@@ -108,17 +108,17 @@ export class Forwarder implements ForwardingService {
   }
 
   /** Completes a call with the result that a peer sent. A result for a call that has ended, or for an earlier process, is dropped. */
-  take(fromNode: string, { id, incarnation, response, failure }: pb.ForwardedResult.$Properties): void {
-    const waiting = this.#waiting.get(id ?? 0);
+  take(fromNode: string, { id, incarnation, response, failure }: pb.ForwardedResult): void {
+    const waiting = this.#waiting.get(id);
     if (waiting?.node !== fromNode || incarnation !== this.node.core.store.incarnation) return;
-    this.#remove(id ?? 0, waiting);
+    this.#remove(id, waiting);
     if (failure) waiting.reject(errorFromFailure(failure));
-    else waiting.resolve({ response: Buffer.from(response ?? []) });
+    else waiting.resolve({ response: Buffer.from(response) });
   }
 
   /** @throws RailkvError INVALID_REQUEST, PERMISSION_DENIED, NO_LEADER or SERVER_BUSY. */
-  #admit({ role }: Caller, asked: pb.ForwardRequest.$Properties, node: string, bytes: number): Usage {
-    const name = asked.method ?? '';
+  #admit({ role }: Caller, asked: pb.ForwardRequest, node: string, bytes: number): Usage {
+    const name = asked.method;
     const method = FORWARDABLE.get(name);
     if (method === undefined)
       throw new RailkvError(
@@ -131,7 +131,7 @@ export class Forwarder implements ForwardingService {
       throw this.#notSent(node, `the request has ${bytes} bytes, and the limit is ${FORWARDED_BYTES_MAX}`);
     const isFeed = method.path === CHANGES.keys.path;
     const isIdle =
-      isFeed && decodeRequest(CHANGES.keys.requestDeserialize, Buffer.from(asked.request ?? [])).waitMs > 0;
+      isFeed && decodeRequest(CHANGES.keys.requestDeserialize, Buffer.from(asked.request)).waitMs > 0;
     const usage = isIdle ? this.#idle : this.#active;
     const callsMax = isIdle ? WATCH_READS_MAX : isFeed ? CALLS_BEFORE_PAGE_MAX : CALLS_MAX;
     if (usage.calls >= callsMax || usage.bytes + bytes > BYTES_MAX)

@@ -82,18 +82,18 @@ class CommandsOfStream {
    * @throws RailkvError INVALID_REQUEST if a sequence number is repeated or too large, because an outcome could then not be
    *   matched to its command.
    */
-  #auditedAmong(commands: readonly pb.SequencedCommand.$Properties[]): Map<number, AuditedAct> | undefined {
+  #auditedAmong(commands: readonly pb.SequencedCommand[]): Map<number, AuditedAct> | undefined {
     const { caller, from } = this.stream;
     const isPaid = this.parts.isPaid();
     let found: Map<number, AuditedAct> | undefined;
     for (const { sequence, command, routed } of commands) {
-      const act = auditedCommand(caller, from, command ?? EMPTY, routed?.buyer ?? '', routed, isPaid);
+      const act = auditedCommand(caller, from, command, routed?.buyer ?? '', routed, isPaid);
       if (act === undefined) continue;
       found ??= new Map();
-      found.set(sequence ?? 0, act);
+      found.set(sequence, act);
     }
     if (found === undefined) return undefined;
-    const sequences = commands.map(({ sequence }) => sequence ?? 0);
+    const sequences = commands.map(({ sequence }) => sequence);
     if (sequences.includes(2 ** 64))
       throw new RailkvError(
         'INVALID_REQUEST',
@@ -133,5 +133,3 @@ class CommandsOfStream {
     return taken;
   }
 }
-
-const EMPTY = new Uint8Array(0);

@@ -85,7 +85,7 @@ export interface TestStream {
   send(...sequences: number[]): void;
   half(): void;
   /** The outcomes received so far. */
-  readonly outcomes: pb.Outcome.$Properties[];
+  readonly outcomes: pb.Outcome[];
   pause(): void;
   resume(): void;
   cancel(): void;
@@ -101,8 +101,8 @@ export function openStream(client: Client, command: Uint8Array = Uint8Array.of(1
     callerMetadata(),
     {},
   );
-  const outcomes: pb.Outcome.$Properties[] = [];
-  stream.on('data', (batch: pb.OutcomeBatch.$Properties) => outcomes.push(...(batch.outcomes ?? [])));
+  const outcomes: pb.Outcome[] = [];
+  stream.on('data', (batch: pb.OutcomeBatch) => outcomes.push(...batch.outcomes));
   const status = new Promise<RailkvError | 'OK'>((resolve) => {
     stream.on('error', (error: ServiceError) => resolve(railkvError(error)));
     stream.on('end', () => resolve('OK'));

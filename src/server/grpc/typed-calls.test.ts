@@ -12,10 +12,10 @@ const same = (bytes: Buffer): Buffer => bytes;
 
 it('passes a cancellation to the node, for typed calls, Forward and Execute', async () => {
   let open = 0;
-  const untilCancelled = (...given: unknown[]): Promise<object> =>
+  const untilCancelled = (...given: unknown[]): Promise<never> =>
     new Promise((resolve) => {
       open += 1;
-      (given.at(-1) as AbortSignal).addEventListener('abort', () => resolve({}));
+      (given.at(-1) as AbortSignal).addEventListener('abort', () => resolve({} as never));
     });
   server = await TestServer.start({
     typed: { call: untilCancelled },

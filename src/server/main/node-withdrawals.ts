@@ -127,15 +127,15 @@ export class NodeWithdrawals {
     const put = async (rest: string, text: string): Promise<void> =>
       await call(KEYS.put.path, new pb.PutKeyRequest({ key: WITHDRAWAL_KEYS + rest, text }));
     try {
-      const { value } = await call<pb.GetKeyResponse.$Properties>(KEYS.get.path, { key: WITHDRAWAL_KEYS });
+      const { value } = await call<pb.GetKeyResponse>(KEYS.get.path, { key: WITHDRAWAL_KEYS });
       if (value ? Buffer.from(value).toString() === list.digest : list.records.size === 0) return true;
       const keys: string[] = [];
       let start = '';
       do {
         const request = new pb.ScanKeysRequest({ prefix: WITHDRAWAL_KEYS, start, limit: PAGE });
-        const page = await call<pb.ScanKeysResponse.$Properties>(KEYS.scan.path, request);
-        keys.push(...(page.pairs ?? []).map(({ key }) => key ?? ''));
-        start = page.nextStart ?? '';
+        const page = await call<pb.ScanKeysResponse>(KEYS.scan.path, request);
+        keys.push(...page.pairs.map(({ key }) => key));
+        start = page.nextStart;
       } while (start !== '');
       const replicated = recordsOfKeys(keys);
       list.add(replicated);

@@ -9,6 +9,7 @@ import { descriptorLimit, loweredWarning } from '../../edge/grpc/descriptors.js'
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
+import { pb } from '../../proto/index.js';
 import { VERSIONS } from '../../proto/versions.js';
 import { DEPLOYED_FILE, deployedSchema } from '../../rules/cluster/jobs.js';
 import { DAY_MS } from '../../rules/dates.js';
@@ -376,7 +377,9 @@ class NodeRun {
   async #stats(): Promise<ScrapedStats> {
     const { admin } = this.#node.services;
     const status =
-      this.#phase === 'running' ? await admin.nodeStatus(THIS_NODE, {}, Number.POSITIVE_INFINITY) : {};
+      this.#phase === 'running'
+        ? await admin.nodeStatus(THIS_NODE, new pb.NodeStatusRequest(), Number.POSITIVE_INFINITY)
+        : {};
     const peers = this.#transport.stats();
     return {
       groupsHosted: status.groupsHosted ?? 0,

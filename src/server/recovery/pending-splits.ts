@@ -13,8 +13,8 @@ export async function pendingSplits({
   log,
   meta,
   applied,
-}: Pick<HostedReplica, 'group' | 'log' | 'meta' | 'applied'>): Promise<pb.PendingSplit.$Properties[]> {
-  const found: pb.PendingSplit.$Properties[] = [];
+}: Pick<HostedReplica, 'group' | 'log' | 'meta' | 'applied'>): Promise<pb.PendingSplit[]> {
+  const found: pb.PendingSplit[] = [];
   const last = isPlacement(group) ? 0 : log.lastIndex();
   let { confVersion, rangeVersion } = meta.epoch;
   const { start } = meta.range;
@@ -27,13 +27,13 @@ export async function pendingSplits({
       if (type === 'confChange') confVersion += 1;
       const split = type === 'confChange' ? undefined : splitIn(data);
       if (split?.confVersion !== confVersion || split.rangeVersion !== rangeVersion) continue;
-      const key = Uint8Array.from(split.key ?? []);
+      const key = Uint8Array.from(split.key);
       if (compareKeys(key, start) <= 0 || !inRange(key, start, end)) continue;
       rangeVersion += 1;
       const birth = {
-        child: split.child ?? 0,
+        child: split.child,
         range: { start: key, end },
-        replicas: split.replicas ?? [],
+        replicas: split.replicas,
         rangeVersion,
       };
       found.push({ birth, index, term });
@@ -43,7 +43,7 @@ export async function pendingSplits({
   return found;
 }
 
-function splitIn(data: Uint8Array): pb.SplitOrder.$Properties | undefined {
+function splitIn(data: Uint8Array): pb.SplitOrder | undefined {
   const format = entryFormat(data);
   if (format !== SPLIT_ENTRY_FORMAT && format !== KEY_RANGES_ENTRY_FORMAT) return undefined;
   return pb.CommandEntry.decode(data).split ?? undefined;

@@ -81,7 +81,7 @@ export function lastChangeMs(view: PlacementView): number {
   return times.reduce((latest, each) => Math.max(latest, each), 0);
 }
 
-export function lossesOf(core: LossCore): pb.GroupLoss.$Properties[] {
+export function lossesOf(core: LossCore): pb.GroupLoss[] {
   return [...core.host.replicas()].flatMap((replica) => {
     const { group, meta, isCurrentLeader: leader } = replica;
     const loss = lossOf(meta);
@@ -96,11 +96,7 @@ export function lossesOf(core: LossCore): pb.GroupLoss.$Properties[] {
  * Without payments, resuming the sale counts as the reconciliation.
  * @throws RailkvError as `atLeader`
  */
-export async function endLoss(
-  core: LossCore,
-  request: pb.EndLossRequest.$Properties,
-  deadlineMs: number,
-): Promise<void> {
+export async function endLoss(core: LossCore, request: pb.EndLossRequest, deadlineMs: number): Promise<void> {
   const { group, recoveryEpoch, reconciled: isCompared } = new pb.EndLossRequest(request);
   await atLeader(core, group, deadlineMs, (replica) => {
     const loss = lossOf(replica.meta);

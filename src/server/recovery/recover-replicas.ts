@@ -49,12 +49,12 @@ const APPLY_MS = 30_000;
  */
 export async function recoverReplicas(
   core: RecoveringCore,
-  request: pb.RecoverRequest.$Properties,
+  request: pb.RecoverRequest,
   deadlineMs: number,
-): Promise<pb.RecoverResponse.$Properties> {
+): Promise<pb.RecoverResponse> {
   const orders = ordersOf(core, request);
   const open = orders.filter((order) => !order.repair && !isDone(core, order));
-  for (const node of request.lostNodes ?? [])
+  for (const node of request.lostNodes)
     if (core.liveness.isReachable(node))
       throw stale(`node ${node}, which the plan declares lost, is reachable from node ${core.config.nodeId}`);
   for (const order of open) if (!order.isPending) check(core, order);
@@ -94,16 +94,16 @@ const stale = (what: string): RailkvError =>
     `the recovery plan is out of date, so this node changed nothing: ${what}. Make a new plan (railkv recover plan)`,
   );
 
-function ordersOf(core: RecoveringCore, request: pb.RecoverRequest.$Properties): readonly Order[] {
+function ordersOf(core: RecoveringCore, request: pb.RecoverRequest): readonly Order[] {
   const { clusterId, nodeId } = core.config;
   if (request.clusterId !== clusterId)
     throw new RailkvError(
       'WRONG_CLUSTER',
       `the recovery plan is for cluster ${request.clusterId}, but this node belongs to cluster ${clusterId}`,
     );
-  const epoch = request.recoveryEpoch ?? 0;
-  const lostNodes = [...(request.lostNodes ?? [])].sort();
-  const format = request.planFormat ?? 0;
+  const epoch = request.recoveryEpoch;
+  const lostNodes = [...request.lostNodes].sort();
+  const format = request.planFormat;
   if (format === 0)
     throw new RailkvError(
       'VERSION_TOO_OLD',
@@ -117,7 +117,7 @@ function ordersOf(core: RecoveringCore, request: pb.RecoverRequest.$Properties):
   if (
     epoch < 1 ||
     (lostNodes.length === 0 &&
-      (request.replicas ?? []).some(({ repair }) => !repair) &&
+      request.replicas.some(({ repair }) => !repair) &&
       format < RECOVERY_PLAN_FORMAT) ||
     lostNodes.includes(nodeId)
   )
@@ -125,26 +125,26 @@ function ordersOf(core: RecoveringCore, request: pb.RecoverRequest.$Properties):
       'INVALID_REQUEST',
       `a recovery needs an epoch above 0 and a list of lost nodes that does not include this node (${nodeId})`,
     );
-  return (request.replicas ?? []).map((wire) => ({
-    group: wire.group ?? 0,
-    replica: wire.replicaId ?? 0,
-    end: { term: wire.lastTerm ?? 0, index: wire.lastIndex ?? 0 },
-    successor: wire.successor ?? 0,
-    takeOver: wire.takeOver ?? false,
-    isPending: wire.isPending ?? false,
-    remove: wire.remove ?? false,
-    unwantedChildren: wire.unwantedChildren ?? [],
-    keepsRangeVersion: wire.keepsRangeVersion ?? false,
+  return request.replicas.map((wire) => ({
+    group: wire.group,
+    replica: wire.replicaId,
+    end: { term: wire.lastTerm, index: wire.lastIndex },
+    successor: wire.successor,
+    takeOver: wire.takeOver,
+    isPending: wire.isPending,
+    remove: wire.remove,
+    unwantedChildren: wire.unwantedChildren,
+    keepsRangeVersion: wire.keepsRangeVersion,
     mayLose: format === 0 || wire.mayLose === true,
-    cuts: (wire.cuts ?? []).map(({ key, group, keep }) => ({
-      key: Uint8Array.from(key ?? []),
-      group: group ?? 0,
-      keep: keep ?? false,
+    cuts: wire.cuts.map(({ key, group, keep }) => ({
+      key: Uint8Array.from(key),
+      group: group,
+      keep: keep,
     })),
-    repair: wire.repair ?? pb.RepairStep.REPAIR_STEP_NONE,
-    rangeVersion: wire.rangeVersion ?? 0,
+    repair: wire.repair,
+    rangeVersion: wire.rangeVersion,
     epoch,
-    id: request.recoveryId ?? '',
+    id: request.recoveryId,
     lostNodes,
   }));
 }

@@ -1,5 +1,7 @@
 /** Tests which parts of group 0's state a restored cluster gets. */
+
 import { describe, expect, it } from 'vitest';
+import { pb } from '../../proto/index.js';
 import { NODE_STATES, salesToWire } from '../../proto/placement-names.js';
 import { FLOOR_LEVEL } from '../../proto/versions.js';
 import type { PlacedGroup } from '../../shard/descriptor.js';
@@ -111,7 +113,9 @@ describe('the voters and the ack quorum', () => {
 
   it('of a running request count only if the group had carried it out', () => {
     const request = requestToWire({
-      ...requestFromWire({ id: 'lower', group: 1, caller: 'test', text: 'lower', intentVersion: 1 }),
+      ...requestFromWire(
+        new pb.GroupRequest({ id: 'lower', group: 1, caller: 'test', text: 'lower', intentVersion: 1 }),
+      ),
       steps: [{ kind: 'setAckQuorum', ackQuorum: 1 }],
       wanted: wantedState(3, 1),
       before: wantedState(3, 2),

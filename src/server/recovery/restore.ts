@@ -138,7 +138,7 @@ export function planRestore(
   const head = { ...savedHead, level: Math.max(FLOOR_LEVEL, savedHead.level) };
   const revision = head.revision + 1;
   const nodes = config.nodes.map(({ labels, ...node }) =>
-    nodeFromWire({ ...node, labels: { ...labels }, revision, level: head.level }),
+    nodeFromWire(new pb.NodeDescriptor({ ...node, labels: { ...labels }, revision, level: head.level })),
   );
   const placement = placementGroup(nodes);
   const loads = new Loads(nodes, [placement]);

@@ -123,7 +123,7 @@ export function forward(forwarding: ForwardingService): MethodRow {
   const serve: RelayedMethod = (call, request) => {
     const { asked, from } = pb.ForwardedCall.decode(request);
     forwarding
-      .forward(call.caller, from, asked ?? {}, call.deadlineMs, cancellationOf(call))
+      .forward(call.caller, from, asked ?? new pb.ForwardRequest(), call.deadlineMs, cancellationOf(call))
       .then((response) => call.done(responseSerialize(response)))
       .catch((error: unknown) => call.fail(error));
   };

@@ -13,8 +13,8 @@ import type { ServedCall } from './relayed-calls.js';
 /** The fields of the various requests that affect their scheduling. */
 interface Request {
   readonly command?: Uint8Array | null;
-  readonly cursors?: readonly pb.AvailabilityCursor.$Properties[];
-  readonly read?: pb.ReadOptions.$Properties | null;
+  readonly cursors?: readonly pb.AvailabilityCursor[];
+  readonly read?: pb.ReadOptions | null;
   readonly level?: pb.ReadLevel;
 }
 
@@ -63,8 +63,8 @@ export function scheduleCall<Response>(
 export function scheduleBatch(
   scheduler: WorkScheduler | undefined,
   call: ServedCall,
-  commands: pb.SequencedCommand.$Properties[],
-  submit: (commands: pb.SequencedCommand.$Properties[], answered?: () => void) => void,
+  commands: pb.SequencedCommand[],
+  submit: (commands: pb.SequencedCommand[], answered?: () => void) => void,
 ): void {
   if (scheduler === undefined || !commands.every(isPublication)) {
     if (scheduler !== undefined && commands.some(isOfSale)) scheduler.noteSale();

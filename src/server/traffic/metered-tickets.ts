@@ -7,12 +7,12 @@ import type { TicketsService } from '../node-api.js';
 import type { Traffic } from './traffic.js';
 
 type Queries = Omit<TicketsService, 'execute' | 'executeBatch'>;
-type OfRun = { readonly run?: pb.RunKey.$Properties | null } | null;
+type OfRun = { readonly run?: pb.RunKey | null } | null;
 
 /** The fields in which a query can name its line. */
 interface Query {
   readonly line?: string | null;
-  readonly run?: pb.RunKey.$Properties | null;
+  readonly run?: pb.RunKey | null;
   readonly order?: OfRun;
   readonly amend?: OfRun;
 }
@@ -28,7 +28,7 @@ export function meteredTickets(tickets: TicketsService, traffic: Traffic, clock:
       const since = clock.monotonicMs();
       let failed = true;
       try {
-        const response = await tickets[name](caller, request, deadlineMs);
+        const response = await tickets[name](caller, request as never, deadlineMs);
         failed = false;
         return response;
       } finally {
@@ -37,17 +37,17 @@ export function meteredTickets(tickets: TicketsService, traffic: Traffic, clock:
       }
     };
   return {
-    ...(Object.fromEntries(QUERY_NAMES.map((name) => [name, metered(name)])) as Queries),
+    ...(Object.fromEntries(QUERY_NAMES.map((name) => [name, metered(name)])) as object as Queries),
     async execute(caller, request, deadlineMs, signal) {
       const since = clock.monotonicMs();
-      traffic.commands(caller.id, [{ command: request.command ?? null }]);
+      traffic.commands(caller.id, [{ command: request.command }]);
       const outcome = await tickets.execute(caller, request, deadlineMs, signal);
       traffic.outcomes([outcome], clock.monotonicMs() - since);
       return outcome;
     },
     executeBatch(caller, batch, deadlineMs, reply) {
       const since = clock.monotonicMs();
-      traffic.commands(caller.id, batch.commands ?? []);
+      traffic.commands(caller.id, batch.commands);
       tickets.executeBatch(caller, batch, deadlineMs, (outcomes) => {
         traffic.outcomes(outcomes, clock.monotonicMs() - since);
         reply(outcomes);

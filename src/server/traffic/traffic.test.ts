@@ -47,7 +47,12 @@ describe('traffic of a node', () => {
     const traffic = new Traffic(clock);
     const { tickets, replies } = service();
     const metered = meteredTickets(tickets, traffic, clock);
-    metered.executeBatch(caller, { commands: [{ command: purchase('G1') }] }, 0, () => {});
+    metered.executeBatch(
+      caller,
+      new pb.CommandBatch({ commands: [{ command: purchase('G1') }] }),
+      0,
+      () => {},
+    );
     clock.ms += 7;
     replies[0]?.([
       { answer: { order: { state: 'sold', tickets: [{}, {}] } } },
@@ -93,8 +98,10 @@ describe('traffic of a node', () => {
     const clock = clockAt();
     const traffic = new Traffic(clock);
     const metered = meteredTickets(service().tickets, traffic, clock);
-    await metered.queryLine(caller, { line: 'huning' }, 0);
-    await expect(metered.getRun(caller, { run: { line: 'huning' } }, 0)).rejects.toThrow('not here');
+    await metered.queryLine(caller, new pb.QueryLineRequest({ line: 'huning' }), 0);
+    await expect(
+      metered.getRun(caller, new pb.GetRunRequest({ run: { line: 'huning' } }), 0),
+    ).rejects.toThrow('not here');
     expect(traffic.stats()).toMatchObject({ queries: 2, queriesFailed: 1 });
     expect(traffic.stats().lines?.[0]?.name).toBe('huning');
   });

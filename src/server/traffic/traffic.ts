@@ -83,7 +83,7 @@ export class Traffic {
 
   stats(): pb.NodeTrafficResponse.$Properties {
     const nowMs = this.clock.monotonicMs();
-    const hot = (hitters: HeavyHitters): pb.HotName.$Properties[] =>
+    const hot = (hitters: HeavyHitters): pb.HotName[] =>
       hitters
         .top(NAMES_SHOWN, nowMs)
         .map(({ name, perSecond }) => ({ name, milliPerSecond: Math.round(perSecond * 1_000) }));
@@ -103,13 +103,13 @@ export class Traffic {
   #sample(command: Uint8Array | null | undefined, nowMs: number): void {
     const run = command == null ? undefined : runOf(command);
     if (run == null) return;
-    this.#lines.add(run.line ?? '', SAMPLED, nowMs);
-    this.#trains.add(`${run.line ?? ''}/${run.train ?? ''}/${run.date ?? ''}`, SAMPLED, nowMs);
+    this.#lines.add(run.line, SAMPLED, nowMs);
+    this.#trains.add(`${run.line}/${run.train}/${run.date}`, SAMPLED, nowMs);
   }
 }
 
 /** Returns undefined for a malformed command, which is rejected elsewhere. */
-function runOf(command: Uint8Array): pb.RunKey.$Properties | undefined {
+function runOf(command: Uint8Array): pb.RunKey | undefined {
   try {
     return commandRun(pb.Command.decode(command));
   } catch {

@@ -21,9 +21,9 @@ export class FrameQueue extends SendBuffer {
    * the older one's flags and list items. The receiver would also date earlier Raft messages by a later heartbeat (freshness.ts).
    * @returns False if the frame was dropped.
    */
-  offer(frame: pb.PeerFrame.$Properties): boolean {
+  offer(frame: pb.PeerFrame): boolean {
     const bytes = PEER.exchange.requestSerialize(frame);
-    if (this.queuedBytes + bytes.length > this.bytesMax && (frame.messages?.length ?? 0) > 0) return false;
+    if (this.queuedBytes + bytes.length > this.bytesMax && frame.messages.length > 0) return false;
     this.push(bytes, Boolean(frame.heartbeat ?? frame.nodeReport));
     return true;
   }

@@ -79,11 +79,12 @@ async function start(id: string, incarnation = 1, address?: string, limits = LIM
   return node;
 }
 
-const message = (group: number, bytes = 0): pb.PeerFrame.$Properties => ({
-  messages: [
-    { group, message: { term: 1, entries: bytes > 0 ? [{ index: 1, data: new Uint8Array(bytes) }] : [] } },
-  ],
-});
+const message = (group: number, bytes = 0): pb.PeerFrame =>
+  new pb.PeerFrame({
+    messages: [
+      { group, message: { term: 1, entries: bytes > 0 ? [{ index: 1, data: new Uint8Array(bytes) }] : [] } },
+    ],
+  });
 
 const groups = (node: TestNode): number[] =>
   node.frames.flatMap(({ frame }) => (frame.messages ?? []).map(({ group }) => group ?? -1));
@@ -114,7 +115,7 @@ describe('frames between nodes', () => {
       { nodeReport: {} },
       message(3),
     ];
-    for (const frame of sent) a.transport.send('b', frame);
+    for (const frame of sent) a.transport.send('b', new pb.PeerFrame(frame));
     await until(() => groups(b).length === 3);
     const frames = b.frames.map(({ frame }) => frame);
     const last = frames.find(({ heartbeat }) => heartbeat?.sequence === 2);
@@ -139,7 +140,7 @@ describe('frames between nodes', () => {
     const taken = Array.from({ length: 10 }, (_, i) => a.transport.send('b', message(i, 300_000)));
     expect(taken.slice(0, 3)).toEqual([true, true, true]);
     expect(taken.at(-1)).toBe(false);
-    expect(a.transport.send('b', { heartbeat: { sequence: 9 } })).toBe(true);
+    expect(a.transport.send('b', new pb.PeerFrame({ heartbeat: { sequence: 9 } }))).toBe(true);
     const count = taken.filter(Boolean).length;
     await until(
       () => groups(b).length === count && b.frames.some(({ frame }) => frame.heartbeat?.sequence === 9),
@@ -263,7 +264,9 @@ describe('a handshake', () => {
     await until(() => a.refusals.length > 0);
     expect(a.refusals[0]).toEqual({ reason: 'OLD_COPY', message: 'incarnation 1 is old: join again' });
     expect(a.transport.send('b', message(1))).toBe(false);
-    await expect(a.transport.pullPlacement('b', {})).rejects.toMatchObject({ reason: 'PEER_REFUSED' });
+    await expect(a.transport.pullPlacement('b', new pb.PullPlacementRequest())).rejects.toMatchObject({
+      reason: 'PEER_REFUSED',
+    });
   });
 
   it('is checked on both sides, so that the wrong peer gets no frames', async () => {
@@ -328,10 +331,12 @@ describe('a pull', () => {
     };
     a.knows(b);
     const keys: string[] = [];
-    for await (const chunk of a.transport.pullSnapshot('b', { group: 3 }))
+    for await (const chunk of a.transport.pullSnapshot('b', new pb.PullSnapshotRequest({ group: 3 })))
       keys.push(Buffer.from(chunk.rows?.[0]?.key ?? []).toString());
     expect(keys).toEqual(Array.from({ length: 50 }, (_, i) => `3-${i}`));
-    expect(await a.transport.pullPlacement('b', { sinceRevision: 4 })).toMatchObject({ revision: 5 });
+    expect(
+      await a.transport.pullPlacement('b', new pb.PullPlacementRequest({ sinceRevision: 4 })),
+    ).toMatchObject({ revision: 5 });
   });
 
   it('brings a placement that is larger than any message may be', async () => {
@@ -343,7 +348,7 @@ describe('a pull', () => {
     }));
     b.placement = () => ({ revision: 9, level: 2, groups: placed });
     a.knows(b);
-    const delta = await a.transport.pullPlacement('b', {});
+    const delta = await a.transport.pullPlacement('b', new pb.PullPlacementRequest());
     expect(pb.PlacementDelta.encode(delta).finish().length).toBeGreaterThan(limits.peerMessage);
     expect(delta).toMatchObject({ revision: 9, level: 2 });
     expect(delta.groups?.map(({ group }) => group)).toEqual(placed.map(({ group }) => group));
@@ -355,7 +360,7 @@ describe('a pull', () => {
     const start64 = new Uint8Array(2 * 2 ** 20);
     b.placement = () => ({ revision: 9, level: 2, groups: [{ group: 1, range: { start: start64 } }] });
     a.knows(b);
-    await expect(a.transport.pullPlacement('b', {})).rejects.toMatchObject({
+    await expect(a.transport.pullPlacement('b', new pb.PullPlacementRequest())).rejects.toMatchObject({
       reason: 'MESSAGE_TOO_LARGE',
       message: expect.stringContaining('limits.peerMessage'),
     });
@@ -373,7 +378,7 @@ describe('a pull', () => {
       }
     };
     a.knows(b);
-    for await (const chunk of a.transport.pullSnapshot('b', {})) {
+    for await (const chunk of a.transport.pullSnapshot('b', new pb.PullSnapshotRequest())) {
       expect(chunk.rows).toHaveLength(1);
       break;
     }
@@ -388,7 +393,8 @@ describe('a pull', () => {
     };
     a.knows(b);
     const pull = async (): Promise<void> => {
-      for await (const chunk of a.transport.pullSnapshot('b', {})) expect(chunk).toBeUndefined();
+      for await (const chunk of a.transport.pullSnapshot('b', new pb.PullSnapshotRequest()))
+        expect(chunk).toBeUndefined();
     };
     await expect(pull()).rejects.toMatchObject({ reason: 'GROUP_NOT_FOUND' });
     await b.transport.stop();

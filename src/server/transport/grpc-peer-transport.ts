@@ -111,14 +111,11 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#running?.server.refuse(node, refusal);
   }
 
-  send(node: string, frame: pb.PeerFrame.$Properties): boolean {
+  send(node: string, frame: pb.PeerFrame): boolean {
     return this.#streams.get(node)?.send(frame) ?? false;
   }
 
-  async *pullSnapshot(
-    node: string,
-    request: pb.PullSnapshotRequest.$Properties,
-  ): AsyncIterable<pb.SnapshotChunk.$Properties> {
+  async *pullSnapshot(node: string, request: pb.PullSnapshotRequest): AsyncIterable<pb.SnapshotChunk> {
     const { client, hello } = this.#puller(node);
     try {
       yield* pullSnapshot(client, hello, request, this.parts.env.clock, this.#distrusted.signal);
@@ -127,10 +124,7 @@ export class GrpcPeerTransport implements PeerTransport {
     }
   }
 
-  async pullPlacement(
-    node: string,
-    request: pb.PullPlacementRequest.$Properties,
-  ): Promise<pb.PlacementDelta.$Properties> {
+  async pullPlacement(node: string, request: pb.PullPlacementRequest): Promise<pb.PlacementDelta> {
     const { client, hello } = this.#puller(node);
     try {
       return await pullPlacement(client, hello, request, this.parts.env.clock);

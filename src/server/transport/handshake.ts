@@ -31,7 +31,7 @@ export function helloMetadata(hello: pb.Hello.$Properties): Metadata {
 }
 
 /** @throws RailkvError PEER_REFUSED if the Hello is missing or malformed. */
-export function helloOf(metadata: Metadata): pb.Hello.$Properties {
+export function helloOf(metadata: Metadata): pb.Hello {
   const [value] = metadata.get(HELLO_METADATA);
   if (!Buffer.isBuffer(value)) throw protocolError('a call between nodes has to carry a Hello');
   try {

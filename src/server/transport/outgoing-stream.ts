@@ -37,7 +37,7 @@ const CAUSES_MAX = 16;
 /** A stream that accepts no data for this long is replaced. */
 const STALL_MS = 10_000;
 
-type Stream = ClientDuplexStream<Buffer, pb.PeerFrame.$Properties>;
+type Stream = ClientDuplexStream<Buffer, pb.PeerFrame>;
 
 type State =
   | { readonly kind: 'waiting'; readonly timer: Timer | undefined }
@@ -128,7 +128,7 @@ export class OutgoingStream {
     return this.#droppedFrames;
   }
 
-  send(frame: pb.PeerFrame.$Properties): boolean {
+  send(frame: pb.PeerFrame): boolean {
     if (this.#state.kind === 'open') {
       const { outbox } = this.#state;
       if (outbox.stalledMs > STALL_MS) this.#state.stream.cancel();
@@ -162,7 +162,7 @@ export class OutgoingStream {
     );
     const timer = this.env.clock.after(GREETING_MS, () => this.#unanswered(stream));
     this.#state = { kind: 'greeting', stream, timer };
-    stream.on('data', (frame: pb.PeerFrame.$Properties) => this.#receive(stream, frame));
+    stream.on('data', (frame: pb.PeerFrame) => this.#receive(stream, frame));
     stream.on('error', (error: ServiceError) => this.#lost(stream, error));
     stream.on('end', () => this.#lost(stream, undefined));
     stream.write(exchange.requestSerialize({ hello: this.handlers.hello(this.peer.nodeId) }));
@@ -178,7 +178,7 @@ export class OutgoingStream {
   }
 
   /** Handles the peer's Hello, which is the only message that the peer sends on this stream. */
-  #receive(stream: Stream, frame: pb.PeerFrame.$Properties): void {
+  #receive(stream: Stream, frame: pb.PeerFrame): void {
     if (this.#state.kind !== 'greeting' || this.#state.stream !== stream || !frame.hello) return;
     this.#state.timer.cancel();
     const refusal = this.#isSomeoneElse(frame.hello) ?? this.handlers.checkHello(frame.hello);
@@ -207,7 +207,7 @@ export class OutgoingStream {
    * Checks that the Hello names the dialled node. With TLS, the certificate was already checked, and the Hello must agree with
    * it.
    */
-  #isSomeoneElse(hello: pb.Hello.$Properties): HelloRefusal | undefined {
+  #isSomeoneElse(hello: pb.Hello): HelloRefusal | undefined {
     if (hello.nodeId === this.peer.nodeId) return undefined;
     const message = `node ${hello.nodeId} answers at ${this.address}, where ${this.peer.nodeId} was dialled: check the peer addresses`;
     return { reason: 'UNKNOWN_NODE', message };

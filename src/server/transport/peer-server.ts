@@ -111,7 +111,7 @@ export class PeerServer {
     let ended = false;
     call.on('data', (bytes: Buffer) => {
       if (ended) return;
-      let frame: pb.PeerFrame.$Properties | undefined;
+      let frame: pb.PeerFrame | undefined;
       try {
         frame = decodeRequest(PEER.exchange.requestDeserialize, bytes);
         if (from === undefined) {
@@ -136,7 +136,7 @@ export class PeerServer {
   }
 
   /** @throws RailkvError PEER_REFUSED */
-  #accept(call: Exchange, frame: pb.PeerFrame.$Properties): Accepted {
+  #accept(call: Exchange, frame: pb.PeerFrame): Accepted {
     const { hello } = frame;
     if (!hello?.nodeId) throw protocolError('the first frame of a stream has to be a Hello');
     this.#checkHello(call, hello);
@@ -144,7 +144,7 @@ export class PeerServer {
     this.#streams.get(hello.nodeId)?.end();
     this.#streams.set(hello.nodeId, call);
     call.write(PEER.exchange.responseSerialize({ hello: this.handlers.hello(hello.nodeId) }));
-    return { nodeId: hello.nodeId, incarnation: hello.incarnation ?? 0 };
+    return { nodeId: hello.nodeId, incarnation: hello.incarnation };
   }
 
   async #pullSnapshot(call: ServerWritableStream<Buffer, Buffer>): Promise<void> {
@@ -173,13 +173,13 @@ export class PeerServer {
   }
 
   /** @throws RailkvError PEER_REFUSED */
-  #checkHello(call: { getPeer(): string }, hello: pb.Hello.$Properties): void {
-    const foreign = this.tls && checkShown(this.#listener.certificateOf(call.getPeer()), hello.nodeId ?? '');
+  #checkHello(call: { getPeer(): string }, hello: pb.Hello): void {
+    const foreign = this.tls && checkShown(this.#listener.certificateOf(call.getPeer()), hello.nodeId);
     const refusal = foreign ?? this.handlers.checkHello(hello);
     if (refusal) throw errorFromRefusal(refusal);
   }
 
   #fail(call: { emit(event: string, error: unknown): boolean }, error: unknown, path: string): void {
-    call.emit('error', grpcStatus(failureOf(error, this.env.log, { path: path })));
+    call.emit('error', grpcStatus(failureOf(error, this.env.log, { path })));
   }
 }

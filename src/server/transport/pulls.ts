@@ -38,10 +38,10 @@ function open<Request, Answer extends object>(
 export async function* pullSnapshot(
   client: Client,
   hello: pb.Hello.$Properties,
-  request: pb.PullSnapshotRequest.$Properties,
+  request: pb.PullSnapshotRequest,
   clock: Clock,
   distrusted: AbortSignal,
-): AsyncIterable<pb.SnapshotChunk.$Properties> {
+): AsyncIterable<pb.SnapshotChunk> {
   const stream = open(client, PEER.pullSnapshot, hello, request);
   let silent = false;
   const watch = () =>
@@ -55,7 +55,7 @@ export async function* pullSnapshot(
   try {
     for await (const chunk of stream) {
       timer.cancel(); // the time that the receiver spends on a chunk does not count
-      yield chunk as pb.SnapshotChunk.$Properties;
+      yield chunk as pb.SnapshotChunk;
       timer = watch();
     }
   } catch (error) {
@@ -77,14 +77,14 @@ export async function* pullSnapshot(
 export async function pullPlacement(
   client: Client,
   hello: pb.Hello.$Properties,
-  request: pb.PullPlacementRequest.$Properties,
+  request: pb.PullPlacementRequest,
   clock: Clock,
-): Promise<pb.PlacementDelta.$Properties> {
+): Promise<pb.PlacementDelta> {
   const deadline = clock.wallMs() + PLACEMENT_DEADLINE_MS;
   const stream = open(client, PEER.pullPlacementParts, hello, request, { deadline });
-  const parts: pb.PlacementDelta.$Properties[] = [];
+  const parts: pb.PlacementDelta[] = [];
   try {
-    for await (const part of stream) parts.push(part as pb.PlacementDelta.$Properties);
+    for await (const part of stream) parts.push(part as pb.PlacementDelta);
   } catch (error) {
     if (!isServiceError(error)) throw error;
     throw peerError(error);

@@ -42,7 +42,7 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
   async scan({ client, options }, request) {
     check(countProblem('limit', request.limit, 0, SCAN_LIMIT_MAX));
     const limit = request.limit || SCAN_LIMIT_DEFAULT;
-    const pairs: pb.KvPair.$Properties[] = [];
+    const pairs: pb.KvPair[] = [];
     let bytes = 0;
     // One more pair is read, because its key is the start of the next page.
     const pages = client.kv.scanPages({
@@ -124,7 +124,7 @@ export async function* watchKeys(
   shared: WatchClient,
   request: pb.WatchKeysRequest,
   signal: AbortSignal,
-): AsyncGenerator<pb.WatchKeysResponse.$Properties, void, undefined> {
+): AsyncGenerator<pb.WatchKeysResponse, void, undefined> {
   const { key, cursor, skipExisting } = request;
   const onError = ({ reason, message }: RailkvError): void => {
     if (reason !== 'SERVER_BUSY') throw watchInterrupted(message);

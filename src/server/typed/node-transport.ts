@@ -184,11 +184,7 @@ export class NodeTransport implements ClientTransport {
     );
   }
 
-  async #send(
-    asked: pb.ForwardRequest.$Properties,
-    deadlineMs: number,
-    signal = this.origin.signal,
-  ): Promise<Buffer> {
+  async #send(asked: pb.ForwardRequest, deadlineMs: number, signal = this.origin.signal): Promise<Buffer> {
     const { node, here, forwarder } = this.paths;
     const { caller, from, pacing } = this.origin;
     if (signal.aborted) throw abortReason(signal);
@@ -196,8 +192,8 @@ export class NodeTransport implements ClientTransport {
       if (asked.nodeId === node.core.config.nodeId)
         return await here.run(caller, from, asked, deadlineMs, signal);
       const { response } = await forwarder.forward(caller, from, asked, deadlineMs, signal);
-      if ((response?.length ?? 0) > SMALL_PAGE_BYTES) await pacing?.turn();
-      return Buffer.from(response ?? []);
+      if (response.length > SMALL_PAGE_BYTES) await pacing?.turn();
+      return Buffer.from(response);
     } catch (error) {
       if (error instanceof RailkvError) this.lastError = error;
       throw error;

@@ -2,7 +2,7 @@
 
 import { readOptionOf } from '../../client/delivery/default-read.js';
 import type { Offer, Order, Passenger, Trip, TripChoice } from '../../client/types/ticket-types.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import type { SALES_CALLS } from '../../proto/services.js';
 import { parseOrderReference } from '../../rules/orders/order-reference.js';
@@ -51,7 +51,7 @@ export const SALES_HANDLERS: Handlers<typeof SALES_CALLS> = {
 
   async refund(call, request) {
     const { reference, passengerIds, requestId } = request;
-    check(refundProblem({ order: orderOf(request), passengerIds }));
+    check(refundProblem(new pb.Refund({ order: orderOf(request), passengerIds })));
     checkPassengerSelection(request);
     const options = {
       ...commandOptions(call, requestId),
@@ -107,7 +107,7 @@ const NO_REFERENCE: Problem = {
 function orderOf({ reference }: { readonly reference: string }): pb.OrderRef.$Properties {
   const { orderId = '', ...run } = parseOrderReference(reference) ?? {};
   const order = { run, orderId };
-  check(orderProblem(order) && NO_REFERENCE);
+  check(orderProblem(new pb.OrderRef(order)) && NO_REFERENCE);
   return order;
 }
 

@@ -87,7 +87,7 @@ export class NodeTypedService implements TypedService {
     caller: Caller,
     request: pb.WatchKeysRequest,
     left: AbortSignal,
-  ): AsyncGenerator<pb.WatchKeysResponse.$Properties, void, undefined> {
+  ): AsyncGenerator<pb.WatchKeysResponse, void, undefined> {
     const { env, isolation } = this.paths.node.core;
     const range = checkedWatchRange(request);
     const release = this.#admitWatch(range);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { pb } from '../../proto/index.js';
 import { conditionFromWire } from '../../rules/cluster/node-condition.js';
 import type { NodeFaultReason } from '../../rules/cluster/node-faults.js';
 import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
@@ -12,7 +13,7 @@ const OLD = ['n1', 'n2', 'n3'];
 const faulty = (node: string, reason: NodeFaultReason, rest: Partial<ViewNode> = {}): ViewNode =>
   simNode(node, {
     lowOnDisk: reason === 'disk-full' || reason === 'disk-exhausted',
-    condition: conditionFromWire({ faults: [{ reason }] }),
+    condition: conditionFromWire(new pb.NodeCondition({ faults: [{ reason }] })),
     ...rest,
   });
 const full = (node: string, rest: Partial<ViewNode> = {}): ViewNode => faulty(node, 'disk-full', rest);

@@ -68,10 +68,10 @@ function ownReportObjection(
     return `${node} is unreachable and cannot confirm that it is empty: start it, or it is removed once it is down (unreachable for ${Math.ceil(settings.downAfterMs / 60_000)} min); if its disk is permanently lost: railkv node decommission ${node} --lost`;
   const { carried, placementRevision } = heard.report;
   if (carried == null)
-    return `${node} has not confirmed that it is empty (version ${heard.report.version ?? ''}): a node too old to confirm this is removed once it is stopped and down`;
-  if ((placementRevision ?? 0) < revision) return `${node} has not confirmed that it is empty`;
-  const [group] = carried.groups ?? [];
+    return `${node} has not confirmed that it is empty (version ${heard.report.version}): a node too old to confirm this is removed once it is stopped and down`;
+  if (placementRevision < revision) return `${node} has not confirmed that it is empty`;
+  const [group] = carried.groups;
   if (group === undefined) return '';
-  const more = (carried.groups?.length ?? 0) - 1;
+  const more = carried.groups.length - 1;
   return `${node} still hosts a replica of group ${group}${more > 0 ? ` and ${more} more` : ''}: it is removed once ${more > 0 ? 'they are' : 'that is'} gone`;
 }

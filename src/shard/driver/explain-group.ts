@@ -66,7 +66,7 @@ export function explainGroup(
   };
 }
 
-export const readinessToWire = ({ enough, heard, groups, waitsFor }: Readiness): pb.Hearing.$Properties => ({
+export const readinessToWire = ({ enough, heard, groups, waitsFor }: Readiness): pb.Hearing => ({
   enough,
   groupsHeard: heard,
   groups,
@@ -164,11 +164,7 @@ function couldGoTo(
   return member === undefined && colocation(to.node, others) <= colocation(from.node, others);
 }
 
-function explainNode(
-  { cluster, facts }: ExplainParts,
-  group: ViewGroup,
-  entry: NodeEntry,
-): pb.NodeWord.$Properties {
+function explainNode({ cluster, facts }: ExplainParts, group: ViewGroup, entry: NodeEntry): pb.NodeWord {
   const { node } = entry.node;
   const held = group.members.find((member) => member.node === node);
   const others = places(

@@ -4,7 +4,7 @@
  * leader.
  */
 
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { NODE_HEALTHS, type NodeHealth } from '../../proto/placement-names.js';
 import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -31,8 +31,8 @@ export function marksOf(
 ): pb.NodeMark.$Properties[] {
   return nodes.flatMap((node) => {
     if (node.state === 'removed') return [];
-    const report = latestReports.node(node.node)?.report ?? {};
-    const version = report.version ?? '';
+    const report = latestReports.node(node.node)?.report ?? new pb.NodeReport();
+    const version = report.version;
     const health = lost.includes(node.node) ? 'down' : healthOf(node, latestReports, settings, times);
     const moved = newAddresses(node, report);
     const same = health === node.health && (version === '' || version === node.version);
@@ -44,10 +44,7 @@ export function marksOf(
 type Addresses = Pick<pb.NodeMark.$Properties, 'peerAddress' | 'clientAddress'>;
 
 /** Returns the reported addresses that differ from the stored ones. */
-function newAddresses(
-  held: PlacedNode,
-  { peerAddress, clientAddress }: pb.NodeReport.$Properties,
-): Addresses {
+function newAddresses(held: PlacedNode, { peerAddress, clientAddress }: pb.NodeReport): Addresses {
   return {
     ...(peerAddress && peerAddress !== held.peerAddress && { peerAddress }),
     ...(clientAddress && clientAddress !== held.clientAddress && { clientAddress }),

@@ -18,14 +18,14 @@ export interface NodeStatusParts {
  * Returns the status of every node, sorted by id.
  * @param removed whether to include removed nodes
  */
-export function placedNodeStatuses(parts: NodeStatusParts, removed: boolean): pb.NodePicture.$Properties[] {
+export function placedNodeStatuses(parts: NodeStatusParts, removed: boolean): pb.NodePicture[] {
   return parts.facts.view
     .nodes()
     .filter(({ state }) => removed || state !== 'removed')
     .map((node) => placedNodeStatus(parts, node));
 }
 
-export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.NodePicture.$Properties {
+export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.NodePicture {
   const { facts, cluster, latestReports, times } = parts;
   const entry = cluster.node(node.node);
   const heard = latestReports.node(node.node);

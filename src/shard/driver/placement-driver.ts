@@ -8,7 +8,7 @@
  */
 
 import { FIRST_EPOCH } from '../../proto/epoch.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { stepToWire } from '../../proto/operator-steps.js';
 import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
 import { epochStart, recoveryEpochOf } from '../../raft/ids.js';
@@ -35,7 +35,7 @@ export interface DriverTurn {
   /** The caller proposes these in order, and passes each result to `answered`. */
   readonly commands: readonly pb.PlacementCommand.$Properties[];
   /** The operator steps to execute, keyed by the node that leads the group. Delivery may fail, because they are resent periodically. */
-  readonly orders: ReadonlyMap<string, readonly pb.StepOrder.$Properties[]>;
+  readonly orders: ReadonlyMap<string, readonly pb.StepOrder[]>;
 }
 
 const ORDER_AGAIN_MS = 2_000;
@@ -208,10 +208,10 @@ export class PlacementDriver {
     nowMs: number,
     wallMs: number,
     commands: pb.PlacementCommand.$Properties[],
-  ): Map<string, pb.StepOrder.$Properties[]> {
+  ): Map<string, pb.StepOrder[]> {
     const ends: pb.OperatorEnd.$Properties[] = [];
     const updates: pb.OperatorUpdate.$Properties[] = [];
-    const orders = new Map<string, pb.StepOrder.$Properties[]>();
+    const orders = new Map<string, pb.StepOrder[]>();
     const progressed = (operator: PlacedOperator, progress: Progress): void => {
       if (progress.kind === 'ended') {
         const result = OPERATOR_RESULTS.indexOf(progress.result);
@@ -245,7 +245,7 @@ export class PlacementDriver {
         cluster: live.cluster,
         group,
         groupForKey: (key) => facts.view.groupForKey(key),
-        report: step && { ...step, operatorId: (step.operatorId ?? 0) - this.#firstOrderId },
+        report: step && new pb.StepReport({ ...step, operatorId: step.operatorId - this.#firstOrderId }),
         wallMs,
       });
       progressed(operator, progress);
@@ -281,7 +281,7 @@ export class PlacementDriver {
   }
 
   #order(
-    orders: Map<string, pb.StepOrder.$Properties[]>,
+    orders: Map<string, pb.StepOrder[]>,
     operator: PlacedOperator,
     step: number,
     led: ViewGroup | undefined,

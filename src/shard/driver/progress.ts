@@ -27,7 +27,7 @@ export interface ProgressParts {
   readonly group: ViewGroup | undefined;
   /** Returns the group that currently covers the key. */
   readonly groupForKey: (key: Uint8Array) => PlacedGroup | undefined;
-  readonly report: pb.StepReport.$Properties | null | undefined;
+  readonly report: pb.StepReport | null | undefined;
   readonly wallMs: number;
 }
 
@@ -52,8 +52,8 @@ export function progressOf(operator: PlacedOperator, parts: ProgressParts): Prog
       return ended('timed-out', `last state: ${operator.waitsFor || operator.doing}`);
   }
   const stepReport = reportFor(operator, at, report);
-  if (stepReport !== undefined && (stepReport.refused ?? '') !== '')
-    return ended('failed', `${stepReport.refusedReason ?? ''}: ${stepReport.refused ?? ''}`);
+  if (stepReport !== undefined && stepReport.refused !== '')
+    return ended('failed', `${stepReport.refusedReason}: ${stepReport.refused}`);
   const doing = stepReport?.doing || describeStep(step);
   const waitsFor = group.leader === '' ? 'the group has no reachable leader' : whyOversized(operator, parts);
   return { kind: 'on', step: at, doing, waitsFor };
@@ -69,11 +69,9 @@ const ended = (result: Exclude<OperatorResult, 'running'>, message: string): Pro
 function reportFor(
   operator: PlacedOperator,
   step: number,
-  report: pb.StepReport.$Properties | null | undefined,
-): pb.StepReport.$Properties | undefined {
-  return report != null && report.operatorId === operator.id && (report.step ?? 0) === step
-    ? report
-    : undefined;
+  report: pb.StepReport | null | undefined,
+): pb.StepReport | undefined {
+  return report != null && report.operatorId === operator.id && report.step === step ? report : undefined;
 }
 
 function isDone(step: OperatorStep, group: ViewGroup, parts: ProgressParts, saysDone: boolean): boolean {

@@ -50,7 +50,7 @@ export function quorumImpact(
   };
 }
 
-export interface GroupImpact extends pb.GroupArithmetic.$Properties {
+export interface GroupImpact extends pb.GroupArithmetic {
   readonly group: number;
   readonly votersAlive: number;
   readonly needed: number;

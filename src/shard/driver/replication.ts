@@ -18,14 +18,9 @@ export interface ReplicationParts {
   readonly nowMs: number;
 }
 
-export function replicationStatus({
-  facts,
-  cluster,
-  workLists,
-  nowMs,
-}: ReplicationParts): pb.Replication.$Properties {
-  const shapes = new Map<string, pb.ReplicationShape.$Properties & { count: number; groups: number[] }>();
-  const unexplained: pb.GroupLearner.$Properties[] = [];
+export function replicationStatus({ facts, cluster, workLists, nowMs }: ReplicationParts): pb.Replication {
+  const shapes = new Map<string, pb.ReplicationShape & { count: number; groups: number[] }>();
+  const unexplained: pb.GroupLearner[] = [];
   for (const group of [...cluster.groups()].sort((a, b) => a.group - b.group)) {
     const asked = runningRequest(facts.view.group(group.group)?.intent)?.wanted;
     const askedAckQuorum = group.group === PLACEMENT_GROUP ? undefined : asked?.ackQuorum;

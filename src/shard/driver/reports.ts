@@ -8,13 +8,11 @@ import type { GroupId } from '../../raft/ids.js';
 /** The most recent reports. Every node with a replica of group 0 keeps them, so that a new leader does not start without any. */
 export interface LatestReports {
   /** @returns the node's last report, and the monotonic time at which it arrived */
-  node(id: string): { readonly report: pb.NodeReport.$Properties; readonly atMs: number } | undefined;
+  node(id: string): { readonly report: pb.NodeReport; readonly atMs: number } | undefined;
   /** @returns the last report of the group's leader, the node that sent it, and the monotonic time at which it arrived */
   group(
     id: GroupId,
-  ):
-    | { readonly node: string; readonly figures: pb.GroupFigures.$Properties; readonly atMs: number }
-    | undefined;
+  ): { readonly node: string; readonly figures: pb.GroupFigures; readonly atMs: number } | undefined;
   /** Returns the groups whose reports have changed since the last call. */
   takeChangedGroups(): ReadonlySet<GroupId>;
 }

@@ -65,7 +65,7 @@ export function viewGroup(
     wanted.ackQuorum > placed.ackQuorum || (wanted.ackQuorum < placed.ackQuorum && wanted.mayLower);
   const keepsAckQuorum = wanted.ackQuorum < placed.ackQuorum && !wanted.mayLower && request === undefined;
   const figures =
-    heard !== undefined && (heard.figures.leaderTerm ?? 0) >= placed.leader.term ? heard.figures : undefined;
+    heard !== undefined && heard.figures.leaderTerm >= placed.leader.term ? heard.figures : undefined;
   const leading = figures?.leaderReplicaId ?? placed.leader.replica;
   const leader = placed.replicas.find(({ replica }) => replica === leading)?.node ?? '';
   const isLed = nodeOf(leader)?.health === 'up';
@@ -99,7 +99,7 @@ export function viewGroup(
     wantedLearners: wanted.learners,
     pin: placed.intent && pinOf(placed.intent, wallMs),
     confVersion: placed.epoch.confVersion,
-    joint: figures?.joint === true && (figures.confVersion ?? 0) >= placed.epoch.confVersion,
+    joint: figures?.joint === true && figures.confVersion >= placed.epoch.confVersion,
     current: figures?.confVersion === placed.epoch.confVersion,
     placementLearners: placed.placementLearners.filter((node) => !wanted.learners.includes(node)),
     commandsPerSecond: figures?.commandsPerSecond ?? 0,

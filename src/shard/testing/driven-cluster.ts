@@ -2,7 +2,7 @@
  * A test cluster with the real state machine and scheduler of the placement driver (group 0). Its fake nodes carry out one of the
  * scheduler's steps per second, and its fake leaders send the same reports and statistics as real ones.
  */
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedGroup } from '../descriptor.js';
 import { PlacementDriver } from '../driver/placement-driver.js';
@@ -13,7 +13,7 @@ import { applyBytes } from './machine.js';
 
 interface Heard {
   readonly node: string;
-  readonly figures: pb.GroupFigures.$Properties;
+  readonly figures: pb.GroupFigures;
   readonly atMs: number;
 }
 
@@ -34,7 +34,7 @@ export class DrivenCluster implements LatestReports {
   readonly refusing = new Map<GroupId, string>();
   /** Nodes whose learners never catch up. */
   readonly stuck = new Set<string>();
-  readonly #reports = new Map<string, { report: pb.NodeReport.$Properties; atMs: number }>();
+  readonly #reports = new Map<string, { report: pb.NodeReport; atMs: number }>();
   readonly #groups = new Map<GroupId, Heard>();
   readonly #answers = new Map<GroupId, pb.StepReport.$Properties>();
   #changedGroups = new Set<GroupId>();
@@ -92,7 +92,7 @@ export class DrivenCluster implements LatestReports {
         unknownGroups: hidden.filter((group) => view.group(group) === undefined),
         carried: state === 'decommissioning' ? { groups: carried } : null,
       };
-      this.#reports.set(node, { report, atMs: this.nowMs });
+      this.#reports.set(node, { report: new pb.NodeReport(report), atMs: this.nowMs });
     }
     for (const group of this.machine.view.groups()) this.#figures(group);
   }
@@ -121,7 +121,11 @@ export class DrivenCluster implements LatestReports {
       splitKey: load?.key ?? null,
       step: this.#answers.get(group.group) ?? null,
     };
-    this.#groups.set(group.group, { node: leader.node, figures, atMs: this.nowMs });
+    this.#groups.set(group.group, {
+      node: leader.node,
+      figures: new pb.GroupFigures(figures),
+      atMs: this.nowMs,
+    });
     this.#changedGroups.add(group.group);
   }
 

@@ -131,7 +131,7 @@ export async function* checkedChunks(
     if (checked !== undefined) throw new StoreError('DAMAGED', `${where} has data after its footer`);
     if (chunk.header) {
       header = chunk.header;
-      meta = metaOfHeader(group, 0, chunk.header);
+      meta = metaOfHeader(group, 0, new pb.SnapshotHeader(chunk.header));
       verifier = new StateVerifier(where, ownedSpans(group, meta.range));
     }
     if (meta === undefined || header === undefined || verifier === undefined)

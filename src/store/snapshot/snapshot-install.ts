@@ -48,12 +48,8 @@ const broken = (group: GroupId, what: string): StoreError =>
   new StoreError('DAMAGED', `the snapshot of group ${group} is corrupt: ${what}. Fetch it again`);
 
 /** The metadata in a snapshot's header. The digest is left zero, because it arrives in the footer. */
-export function metaOfHeader(
-  group: GroupId,
-  replica: ReplicaId,
-  header: pb.SnapshotHeader.$Properties,
-): GroupMeta {
-  if ((header.format ?? 0) > STATE_FORMAT)
+export function metaOfHeader(group: GroupId, replica: ReplicaId, header: pb.SnapshotHeader): GroupMeta {
+  if (header.format > STATE_FORMAT)
     throw new StoreError(
       'NEWER_FORMAT',
       `the snapshot of group ${group} has format ${header.format}, but this binary supports only up to ${STATE_FORMAT}: upgrade this node`,
@@ -65,14 +61,14 @@ export function metaOfHeader(
     range: decodeRange(header.range),
     epoch: { confVersion: header.epoch?.confVersion ?? 0, rangeVersion: header.epoch?.rangeVersion ?? 0 },
     members: decodeMembers(header.members),
-    replicaCounter: header.replicaCounter ?? 0,
-    recoveryEpoch: header.recoveryEpoch ?? 0,
+    replicaCounter: header.replicaCounter,
+    recoveryEpoch: header.recoveryEpoch,
     configuration: decodeConfiguration(header.metadata?.configuration as pb.Configuration | null | undefined),
     applied: { index: header.metadata?.index ?? 0, term: header.metadata?.term ?? 0 },
     digest: { high: 0, low: 0 },
-    chain: header.chain ?? 0,
-    format: header.format ?? 0,
-    host: Uint8Array.from(header.host ?? []),
+    chain: header.chain,
+    format: header.format,
+    host: Uint8Array.from(header.host),
   };
 }
 

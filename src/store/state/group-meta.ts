@@ -69,7 +69,7 @@ export function decodeConfiguration(from: pb.Configuration | null | undefined): 
 }
 
 /** Copies the lists, because protobufjs declares them as mutable. */
-export function encodeConfiguration(from: Configuration): pb.Configuration.$Properties {
+export function encodeConfiguration(from: Configuration): pb.Configuration {
   return {
     voters: [...from.voters],
     ackQuorum: from.ackQuorum,
@@ -81,18 +81,18 @@ export function encodeConfiguration(from: Configuration): pb.Configuration.$Prop
   };
 }
 
-export const encodeMembers = (members: readonly Member[]): pb.Replica.$Properties[] =>
+export const encodeMembers = (members: readonly Member[]): pb.Replica[] =>
   members.map(({ replica, node, learner }) => ({ replicaId: replica, nodeId: node, learner }));
 
-export const decodeMembers = (members: readonly pb.Replica.$Properties[] | null | undefined): Member[] =>
-  (members ?? []).map((member) => ({
-    replica: member.replicaId ?? 0,
-    node: member.nodeId ?? '',
-    learner: member.learner ?? false,
+export const decodeMembers = (members: readonly pb.Replica[]): Member[] =>
+  members.map((member) => ({
+    replica: member.replicaId,
+    node: member.nodeId,
+    learner: member.learner,
   }));
 
 /** Copies the bounds, because decoded bytes are views that keep the whole message buffer alive. */
-export const decodeRange = (range: pb.KeyRange.$Properties | null | undefined): KeyRange => ({
+export const decodeRange = (range: pb.KeyRange | null | undefined): KeyRange => ({
   start: Uint8Array.from(range?.start ?? []),
   end: Uint8Array.from(range?.end ?? []),
 });

@@ -116,7 +116,7 @@ async function* chunksOf(
   };
 }
 
-const headerOf = (meta: GroupMeta): pb.SnapshotHeader.$Properties => ({
+const headerOf = (meta: GroupMeta): pb.SnapshotHeader => ({
   group: meta.group,
   metadata: {
     index: meta.applied.index,

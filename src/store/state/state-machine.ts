@@ -57,7 +57,7 @@ export interface StateMachine<Answer> {
   readonly digestNamed: boolean;
 
   /** The split that the last applied entry requests. The host carries it out before the next entry and creates a new state machine. */
-  readonly splitOrdered: pb.SplitOrder.$Properties | undefined;
+  readonly splitOrdered: pb.SplitOrder | undefined;
 
   /** Encodes everything changed since the last flush into rows (`BucketStore.put`). Called before a checkpoint and before a
    *  digest is taken, so that a hot row is encoded once per checkpoint and not once per entry. */

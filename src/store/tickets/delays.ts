@@ -20,10 +20,10 @@ export interface Delays {
   readonly reason: string;
 }
 
-export function delaysOf({ asOfMs, arrivalS, departureS, reason }: pb.Delays.$Properties): Delays {
-  const delays = { asOfMs: asOfMs ?? 0, arrivalS: arrivalS ?? [], departureS: departureS ?? [] };
+export function delaysOf({ asOfMs, arrivalS, departureS, reason }: pb.Delays): Delays {
+  const delays = { asOfMs, arrivalS, departureS };
   const isLate = [...delays.arrivalS, ...delays.departureS].some((delayS) => delayS > 0);
-  return isLate ? { ...delays, reason: reason ?? '' } : onTime(delays.asOfMs);
+  return isLate ? { ...delays, reason } : onTime(delays.asOfMs);
 }
 
 /** The time of the report is kept, so that an older report cannot bring the delay back. */
@@ -43,7 +43,7 @@ export function arrivalDelayOf({ stops }: RunPlan, delays: Delays | undefined): 
 /** A plan with its delays, in the form that `expected-times.ts` takes. */
 export const timedRun = (
   { dayStartMs, stops }: RunPlan,
-  delays: pb.Delays.$Properties | null | undefined,
+  delays: Pick<Delays, 'arrivalS' | 'departureS'> | null | undefined,
 ): TimedRun => ({
   dayStartMs,
   stops,

@@ -178,7 +178,7 @@ describe("a run's availability", () => {
           if (entry.sent.length === 0) replica = treat(replica, entry.afterwards);
           const { state } = replica.machine;
           replica.load(() => state.missingResident());
-          for (const run of runsAfter(state, {}, new Set([RUN.date]))) {
+          for (const run of runsAfter(state, new pb.AvailabilityCursor(), new Set([RUN.date]))) {
             replica.load(() => state.missingRuns([run.bucket], 'scan'));
             const read = pb.RunAvailability.decode(
               pb.RunAvailability.encode(availabilityOf(state, run)).finish(),

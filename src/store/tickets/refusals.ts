@@ -113,10 +113,7 @@ export function clarifyRefusal({ refusal: own, asked }: pb.Answer.$Properties): 
     found.message = clearer;
 }
 
-export function refusal(
-  reason: RefusalReason,
-  metadata: Record<string, string> = {},
-): pb.Refusal.$Properties {
+export function refusal(reason: RefusalReason, metadata: Record<string, string> = {}): pb.Refusal {
   return { reason, message: STORED_MESSAGES[reason], metadata };
 }
 

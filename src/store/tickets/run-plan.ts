@@ -23,8 +23,8 @@ export interface Stop extends StopLabels {
   readonly timezone: string;
 }
 
-export const stopsOf = (stops: readonly pb.StopTime.$Properties[] | null | undefined): Stop[] =>
-  (stops ?? []).map(
+export const stopsOf = (stops: readonly pb.StopTime[]): Stop[] =>
+  stops.map(
     ({
       station,
       name,
@@ -38,13 +38,13 @@ export const stopsOf = (stops: readonly pb.StopTime.$Properties[] | null | undef
       headsign,
       platform,
     }) => ({
-      station: station ?? '',
-      name: name ?? '',
-      arrivalS: arrivalS ?? 0,
-      departureS: departureS ?? 0,
-      boarding: boarding ?? pb.StopUse.STOP_USE_REGULAR,
-      alighting: alighting ?? pb.StopUse.STOP_USE_REGULAR,
-      timezone: timezone ?? '',
+      station,
+      name,
+      arrivalS,
+      departureS,
+      boarding,
+      alighting,
+      timezone,
       ...labelsOf({ trainName, lineName, headsign, platform }),
     }),
   );
@@ -96,15 +96,15 @@ const SEAT_BYTES = 16;
 const LAYOUTS_KEPT_MAX = 256;
 const layouts = new Map<string, SeatLayout>();
 
-function layoutOf(coaches: readonly pb.Coach.$Properties[]): SeatLayout {
+function layoutOf(coaches: readonly pb.Coach[]): SeatLayout {
   const content = JSON.stringify(
     coaches.map(({ number, rows, letters, missing, windows, aisles }) => [
-      number ?? 0,
-      rows ?? 0,
-      letters ?? '',
-      missing ?? [],
-      windows ?? '',
-      aisles ?? '',
+      number,
+      rows,
+      letters,
+      missing,
+      windows,
+      aisles,
     ]),
   );
   let layout = layouts.get(content);
@@ -117,11 +117,8 @@ function layoutOf(coaches: readonly pb.Coach.$Properties[]): SeatLayout {
 }
 
 /** The layout of each class. A class of the earlier plan keeps its place and its seat positions, even if it has no coach left. */
-function layoutsOf(
-  coaches: readonly pb.Coach.$Properties[],
-  earlier: RunPlan | undefined,
-): Map<string, SeatLayout> {
-  const names = new Set([...(earlier?.layouts.keys() ?? []), ...coaches.map((coach) => coach.class ?? '')]);
+function layoutsOf(coaches: readonly pb.Coach[], earlier: RunPlan | undefined): Map<string, SeatLayout> {
+  const names = new Set([...(earlier?.layouts.keys() ?? []), ...coaches.map((coach) => coach.class)]);
   return new Map(
     [...names].map((name) => {
       const own = coaches.filter((coach) => coach.class === name);
@@ -141,8 +138,9 @@ function perList<Item, Value>(derive: (list: readonly Item[]) => Value): (list: 
   };
 }
 
-const sharedStopsOf = perList<pb.StopTime.$Properties, readonly Stop[]>(stopsOf);
-const sharedLayoutsOf = perList((coaches: readonly pb.Coach.$Properties[]) => layoutsOf(coaches, undefined));
+const NO_AMENDMENT = new pb.AmendmentRow();
+const sharedStopsOf = perList<pb.StopTime, readonly Stop[]>(stopsOf);
+const sharedLayoutsOf = perList((coaches: readonly pb.Coach[]) => layoutsOf(coaches, undefined));
 
 /** The part of an order that names its class and stops. */
 export interface BoughtJourney {
@@ -163,38 +161,38 @@ export interface Stretch {
 export class RunPlan {
   readonly version: number;
   readonly stops: readonly Stop[];
-  readonly coaches: readonly pb.Coach.$Properties[];
+  readonly coaches: readonly pb.Coach[];
   /** The seat layout of each class, in the order in which the classes first appear in the list of coaches. */
   readonly layouts: ReadonlyMap<string, SeatLayout>;
   readonly dayStartMs: number;
   readonly timezone: string;
   /** The amendments that lead to this version, oldest first. */
-  readonly amendments: readonly pb.AmendmentRow.$Properties[];
+  readonly amendments: readonly pb.AmendmentRow[];
   /** Whether any amendment records when it took effect (see `train-progress.ts`). It selects the rules for adjusting orders. */
   readonly isDated: boolean;
 
   /** @param publish must be valid. Only the method `amended` passes the other parameters. */
   constructor(
-    readonly publish: pb.Publish.$Properties,
+    readonly publish: pb.Publish,
     private readonly earlier?: RunPlan,
     /** The amendment that created this version. It is empty for version 1. */
-    readonly amendment: pb.AmendmentRow.$Properties = {},
+    readonly amendment: pb.AmendmentRow = NO_AMENDMENT,
   ) {
     this.amendments = earlier === undefined ? [] : [...earlier.amendments, amendment];
     this.version = this.amendments.length + 1;
-    this.isDated = earlier?.isDated === true || (amendment.sinceMs ?? 0) > 0;
-    this.dayStartMs = publish.dayStartMs ?? 0;
-    this.timezone = publish.timezone ?? '';
+    this.isDated = earlier?.isDated === true || amendment.sinceMs > 0;
+    this.dayStartMs = publish.dayStartMs;
+    this.timezone = publish.timezone;
     const { stops, coaches } = earlier === undefined ? publish : amendment;
-    const all = earlier === undefined || stops?.length ? sharedStopsOf(stops ?? []) : earlier.stops;
+    const all = earlier === undefined || stops.length ? sharedStopsOf(stops) : earlier.stops;
     this.stops = amendment.cancel ? all.map(dropped) : all;
-    const keepsCoaches = earlier !== undefined && !coaches?.length;
-    this.coaches = keepsCoaches ? earlier.coaches : (coaches ?? []);
+    const keepsCoaches = earlier !== undefined && !coaches.length;
+    this.coaches = keepsCoaches ? earlier.coaches : coaches;
     if (earlier === undefined) this.layouts = sharedLayoutsOf(this.coaches);
     else this.layouts = keepsCoaches ? earlier.layouts : layoutsOf(this.coaches, earlier);
   }
 
-  amended(amendment: pb.AmendmentRow.$Properties): RunPlan {
+  amended(amendment: pb.AmendmentRow): RunPlan {
     return new RunPlan(this.publish, this, amendment);
   }
 
@@ -205,7 +203,7 @@ export class RunPlan {
   ): RunPlan {
     const earlier = this.earlier ?? fail('the published plan was corrected');
     return version === this.version
-      ? earlier.amended({ ...this.amendment, ...fields })
+      ? earlier.amended(new pb.AmendmentRow({ ...this.amendment, ...fields }))
       : earlier.corrected(version, fields).amended(this.amendment);
   }
 
@@ -224,13 +222,13 @@ export class RunPlan {
 
   /** The reason of the amendment that created this version. */
   get reason(): string {
-    return this.amendment.reason ?? '';
+    return this.amendment.reason;
   }
 
   /** How far the train had come when the amendment that created this version took effect. */
   get progress(): TrainProgress {
     const { stopsReached, stopsLeft } = this.amendment;
-    return { stopsReached: stopsReached ?? 0, stopsLeft: stopsLeft ?? 0 };
+    return { stopsReached, stopsLeft };
   }
 
   get cancelled(): boolean {
@@ -307,11 +305,11 @@ export class RunPlan {
   }
 
   /** Whether a Publish command without sale times is identical to the one that published the run, apart from its labels and its source. */
-  sameAs(other: pb.Publish.$Properties): boolean {
-    const bytesOf = ({ source, ...plan }: pb.Publish.$Properties): Uint8Array =>
+  sameAs(other: pb.Publish): boolean {
+    const bytesOf = ({ source, ...plan }: pb.Publish): Uint8Array =>
       pb.Publish.encode({
         ...plan,
-        stops: (plan.stops ?? []).map(({ trainName, lineName, headsign, platform, ...stop }) => stop),
+        stops: plan.stops.map(({ trainName, lineName, headsign, platform, ...stop }) => stop),
       }).finish();
     return Buffer.compare(bytesOf(this.publish), bytesOf(other)) === 0;
   }

@@ -457,14 +457,14 @@ describe('the fast path of a leader', () => {
     const replica = onSale();
     const first = purchase({ class: 'business', holdMs: MINUTE });
     const second = purchase({ class: 'business' });
-    expect(replica.machine.refusalWithoutLog('ann', first, T0)).toBeUndefined();
+    expect(replica.machine.refusalWithoutLog('ann', new pb.Command(first), T0)).toBeUndefined();
     replica.one(T0, first);
-    expect(replica.machine.refusalWithoutLog('ann', first, T0)).toBeUndefined();
-    expect(replica.machine.refusalWithoutLog('ann', second, T0)).toMatchObject({
+    expect(replica.machine.refusalWithoutLog('ann', new pb.Command(first), T0)).toBeUndefined();
+    expect(replica.machine.refusalWithoutLog('ann', new pb.Command(second), T0)).toMatchObject({
       refusal: { reason: 'SOLD_OUT' },
       unrecorded: true,
     });
-    expect(replica.machine.refusalWithoutLog('ann', second, T0 + MINUTE)).toBeUndefined();
+    expect(replica.machine.refusalWithoutLog('ann', new pb.Command(second), T0 + MINUTE)).toBeUndefined();
   });
 });
 

@@ -46,7 +46,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   /** The index of the last entry that this object applied, or 0 if there was none. */
   appliedIndex: LogIndex = 0;
   digestNamed = false;
-  splitOrdered: pb.SplitOrder.$Properties | undefined;
+  splitOrdered: pb.SplitOrder | undefined;
   #decoded: { readonly data: Uint8Array; readonly entry: DecodedEntry } | undefined;
 
   constructor(private readonly parts: TicketStateParts) {
@@ -245,33 +245,26 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
    * @param command must be valid
    * @param nowMs the leader's wall clock
    */
-  refusalWithoutLog(
-    caller: string,
-    command: pb.Command.$Properties,
-    nowMs: number,
-  ): pb.Answer.$Properties | undefined {
+  refusalWithoutLog(caller: string, command: pb.Command, nowMs: number): pb.Answer.$Properties | undefined {
     const wanted = command.purchase;
     if (!wanted?.run) return undefined;
-    const bucket = runBucket(wanted.run.line ?? '', wanted.run.train ?? '', wanted.run.date ?? '');
+    const bucket = runBucket(wanted.run.line, wanted.run.train, wanted.run.date);
     const run = this.state.runs.peek(bucket);
-    const inventory = run?.classes.get(wanted.class ?? '');
-    const from = wanted.fromStop ?? 0;
-    const to = wanted.toStop ?? 0;
+    const inventory = run?.classes.get(wanted.class);
+    const from = wanted.fromStop;
+    const to = wanted.toStop;
     if (run === undefined || inventory === undefined || from >= to || to > inventory.segments)
       return undefined;
     const timeMs = Math.max(nowMs, this.state.timeMs);
     const isEarly = timeMs < saleOpensMs(run.sale, from);
-    if (
-      !isEarly &&
-      run.seatsLeft(wanted.class ?? '', inventory, from, to) >= (wanted.passengers?.length ?? 0)
-    )
+    if (!isEarly && run.seatsLeft(wanted.class, inventory, from, to) >= wanted.passengers.length)
       return undefined;
     if (!isEarly && (wanted.waitUntilMs || wanted.corrects || replacedOrder(wanted))) return undefined;
     const refused = refusePlan(timeMs, run, run.presentPlan, wanted)?.refusal;
     if (refused && refused.reason !== 'NOT_YET_ON_SALE') return undefined; // the log records any other refusal
-    if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // expired, or the group's time is ahead
+    if (command.notAfterMs < this.state.timeMs) return undefined; // expired, or the group's time is ahead
     if (this.state.runs.open(bucket, 'orders') === undefined) return undefined;
-    const requestId = command.requestId ?? '';
+    const requestId = command.requestId;
     if (run.requests.get(requestRow(caller, requestId)) !== undefined) return undefined;
     const hold = run.requests.firstHold();
     if (hold !== undefined && heldUntilMs(hold.outcome.order) <= timeMs) return undefined;
@@ -312,14 +305,14 @@ function isAhead(groupMs: number, { timeMs, latestMs, commands }: DecodedEntry):
  * Whether a request to split the group is valid. A request from another epoch is ignored, because the group's members or range
  * changed after the split was planned.
  */
-function cuts(split: pb.SplitOrder.$Properties, { range, keys, revisions }: TicketState): boolean {
-  const key = split.key ?? new Uint8Array();
+function cuts(split: pb.SplitOrder, { range, keys, revisions }: TicketState): boolean {
+  const key = split.key;
   const boundary = boundaryOf(key);
   return (
     split.rangeVersion === range.rangeVersion &&
     split.confVersion === range.confVersion &&
-    (split.child ?? 0) > 0 &&
-    (split.replicas?.length ?? 0) > 0 &&
+    split.child > 0 &&
+    split.replicas.length > 0 &&
     boundary !== undefined &&
     !(revisions.isCounting && 'key' in boundary && dividesTag(boundary.key)) &&
     (key[0] !== SPACE_PLAIN || keys.isMigrated) &&

@@ -224,9 +224,9 @@ export class TicketState {
     for (const [key, value] of rows) {
       if (key === ROW_CLOCK) {
         const { timeMs, eventsFrom, forgottenMs } = pb.GroupClockRow.decode(value);
-        this.timeMs = timeMs ?? 0;
-        this.forgottenMs = forgottenMs ?? 0;
-        this.#events.from = eventsFrom ?? 0;
+        this.timeMs = timeMs;
+        this.forgottenMs = forgottenMs;
+        this.#events.from = eventsFrom;
       } else if (key === ROW_KEYS) {
         this.keys.adoptRow(value);
       } else if (key === ROW_REVISIONS) {

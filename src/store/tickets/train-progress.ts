@@ -97,7 +97,7 @@ export function hadEnded(plan: RunPlan, order: BoughtJourney): boolean {
       toStopIn(version - 1),
       'arrivalS',
     );
-    if (arrivalMs <= (plan.amendment.sinceMs ?? 0)) return true;
+    if (arrivalMs <= plan.amendment.sinceMs) return true;
   }
   return false;
 }

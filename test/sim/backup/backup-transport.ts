@@ -1,6 +1,8 @@
 /** The transport of a simulated backup. It adds the export of replicas, and while the faults last it delays and loses calls. */
+
 import type { Attempt } from '../../../src/client/client-transport.js';
 import { RailkvError } from '../../../src/proto/errors.js';
+import { pb } from '../../../src/proto/index.js';
 import type { Method } from '../../../src/proto/services.js';
 import { SimClientTransport } from '../client-transport.js';
 import type { Cluster } from '../cluster.js';
@@ -47,7 +49,9 @@ export class BackupTransport extends SimClientTransport {
     const node = nodes.find((each) => each.address === address && each.transport?.live === true);
     if (node === undefined) throw broken;
     const { runQueue } = node.clock;
-    const chunks = node.services.admin.scanReplica(request as object)[Symbol.asyncIterator]();
+    const chunks = node.services.admin
+      .scanReplica(new pb.ScanReplicaRequest(request as object))
+      [Symbol.asyncIterator]();
     const close = (): void => runQueue.pass(() => void chunks.return?.().catch(() => undefined));
     for (let silence: { cancel(): void } | undefined; ;) {
       const next = await new Promise<IteratorResult<unknown>>((resolve, reject) => {

@@ -2,7 +2,9 @@
  * Changes of members, ack quorums and leaders, concurrently with other faults. A change counts as injected when a leader accepts
  * it. If it is refused before that, a new one is drawn for the group's current state.
  */
+
 import type { GroupChange } from '../../../src/client/admin/change-group-types.js';
+import { pb } from '../../../src/proto/index.js';
 import { type Carriers, ChangeDrawer } from '../members.js';
 import { SILENT } from '../operator.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
@@ -130,7 +132,7 @@ export const island: Begin = (context) => {
     leader.services.admin
       .changeGroup(
         { id: 'operator', role: 'operator' },
-        { group: now.group, removeReplica: { nodeId }, ackQuorum: 1 },
+        new pb.ChangeGroupRequest({ group: now.group, removeReplica: { nodeId }, ackQuorum: 1 }),
         Number.POSITIVE_INFINITY,
       )
       .catch(() => undefined);

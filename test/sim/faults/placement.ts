@@ -2,7 +2,9 @@
  * Requests to the placement driver, and crashes of its leader, concurrently with other faults. Each request is undone when its
  * time is up, even after the fault phase, so that no node stays drained and no cluster stays in maintenance.
  */
+
 import { RailkvError } from '../../../src/proto/errors.js';
+import { pb } from '../../../src/proto/index.js';
 import type { Caller } from '../../../src/proto/principal.js';
 import type { OperationsService } from '../../../src/server/node-api.js';
 import type { Cluster } from '../cluster.js';
@@ -74,8 +76,9 @@ export const drain: Begin = (context) => {
   context.tell(`${nodeId} for ${context.forMs} ms${allowOutage ? '' : ', unless sales would stop'}`);
   forAWhile(
     context,
-    (operations) => operations.drainNode(OPERATOR, { nodeId, allowOutage }, FOREVER_MS),
-    (operations) => operations.undrainNode(OPERATOR, { nodeId }, FOREVER_MS),
+    (operations) =>
+      operations.drainNode(OPERATOR, new pb.ChangeNodeRequest({ nodeId, allowOutage }), FOREVER_MS),
+    (operations) => operations.undrainNode(OPERATOR, new pb.ChangeNodeRequest({ nodeId }), FOREVER_MS),
   );
   return NOTHING_TO_UNDO;
 };
@@ -85,8 +88,10 @@ export const maintenance: Begin = (context) => {
   context.tell(`for ${context.forMs} ms, repairs ${repairs ? 'go on' : 'wait'}`);
   forAWhile(
     context,
-    (operations) => operations.setMaintenance(OPERATOR, { on: true, repairs }, FOREVER_MS),
-    (operations) => operations.setMaintenance(OPERATOR, { on: false }, FOREVER_MS),
+    (operations) =>
+      operations.setMaintenance(OPERATOR, new pb.SetMaintenanceRequest({ on: true, repairs }), FOREVER_MS),
+    (operations) =>
+      operations.setMaintenance(OPERATOR, new pb.SetMaintenanceRequest({ on: false }), FOREVER_MS),
   );
   return NOTHING_TO_UNDO;
 };

@@ -69,7 +69,10 @@ export async function send(cluster: Cluster, sent: Sent): Promise<pb.Answer.$Pro
           group > 0 && isLeader && inRange(key, range.start, range.end),
       )
       .map(async ({ group }) => {
-        const request = { routed: { group, maybeDone: true }, command: Buffer.from(sent.bytes, 'base64') };
+        const request = new pb.ExecuteRequest({
+          routed: { group, maybeDone: true },
+          command: Buffer.from(sent.bytes, 'base64'),
+        });
         const caller = { id: CALLER, role: 'operator' } as const;
         const { answer } = await node.services.tickets.execute(caller, request, node.clock.wallMs() + 3_000);
         // The other group of a split has the key, and the command has had no effect.

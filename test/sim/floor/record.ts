@@ -2,10 +2,12 @@
  * Runs clusters in the simulator of an older release, kills them during a sale, and records their disks with the commands that they got.
  * Usage: node dist/test/sim/floor/record.js <built checkout of the release> <its commit>
  */
+
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
+import { pb } from '../../../src/proto/index.js';
 import { trainKey } from '../../../src/proto/keys.js';
 import { LEVEL_HOLD_KEY } from '../../../src/rules/cluster/level-hold.js';
 import type { GroupMeta } from '../../../src/store/state/group-meta.js';
@@ -73,7 +75,9 @@ async function record(moment: (typeof MOMENTS)[number], seed: number): Promise<R
     for (let turn = 0; !shows(); turn += 1) {
       if (turn === 1_000) throw new Error(`${moment} has not begun`);
       const { admin } = (await cluster.waitForLeader(group)).services;
-      admin.changeGroup(OPERATOR, { ...wanted, group }, Number.POSITIVE_INFINITY).catch(() => {});
+      admin
+        .changeGroup(OPERATOR, new pb.ChangeGroupRequest({ ...wanted, group }), Number.POSITIVE_INFINITY)
+        .catch(() => {});
       if (turn < 20) await sell(1, 0);
       await cluster.time.runUntil(cluster.time.nowMs + 20, shows);
     }

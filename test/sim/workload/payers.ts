@@ -8,6 +8,7 @@ import type { RailkvClient } from '../../../src/client/api.js';
 import type { Order } from '../../../src/client/types/ticket-types.js';
 import type { Clock } from '../../../src/env/env.js';
 import { RailkvError } from '../../../src/proto/errors.js';
+import { pb } from '../../../src/proto/index.js';
 import type { Caller } from '../../../src/proto/principal.js';
 import type { HttpSend } from '../../../src/railway/services/http-exchange.js';
 import { ProviderPayments } from '../../../src/railway/services/payments/payments-service.js';
@@ -199,7 +200,8 @@ export class Payers {
     for await (const payment of this.#bank.provider.list(0)) payments.push(payment);
     const [difference] = disagreements(orders, payments);
     // A payment that arrived after its order was deleted is handled only when an administrator runs a reconciliation.
-    if (difference !== undefined) await this.#ask((service) => drained(service.reconcile(PERSON, {})));
+    if (difference !== undefined)
+      await this.#ask((service) => drained(service.reconcile(PERSON, new pb.ReconcileRequest())));
     return difference;
   }
 }

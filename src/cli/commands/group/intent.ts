@@ -4,6 +4,7 @@ import type { OperationsApi, RailkvClient, VoteCounts } from '../../../client/in
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { resultOf } from '../../../health/groups/operators.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { REQUEST_KINDS } from '../../../proto/placement-names.js';
 import { majorityOf } from '../../../rules/quorums.js';
@@ -42,7 +43,7 @@ type Intent = ReturnType<typeof intentOf>;
 
 /** A group that was stored without an intent has only a wanted number of voters, and keeps its ack quorum. */
 function intentOf(group: number, explained: Explained, nowMs: number, timezone: string) {
-  const { intent, keptAckQuorum, ackQuorum } = explained.group ?? {};
+  const { intent, keptAckQuorum, ackQuorum } = explained.group ?? new pb.GroupDescriptor();
   const pinnedUntilMs = intent?.pinnedUntilMs ?? 0;
   return {
     wanted: {
@@ -54,14 +55,14 @@ function intentOf(group: number, explained: Explained, nowMs: number, timezone: 
     },
     pinnedUntil: pinnedUntilMs > nowMs ? isoIn(timezone, pinnedUntilMs) : null,
     requests: (intent?.requests ?? []).toReversed().map((request) => ({
-      text: request.text ?? '',
-      kind: REQUEST_KINDS[request.kind ?? 0] ?? 'other',
-      caller: request.caller ?? '',
-      at: isoIn(timezone, request.timeMs ?? 0),
+      text: request.text,
+      kind: REQUEST_KINDS[request.kind] ?? 'other',
+      caller: request.caller,
+      at: isoIn(timezone, request.timeMs),
       operator: request.operatorId || null,
-      direct: request.direct ?? false,
+      direct: request.direct,
       result: resultOf(request),
-      message: request.message ?? '',
+      message: request.message,
     })),
   };
 }

@@ -60,7 +60,7 @@ function summary(explained: Explained): string {
   const votes = `${describeVotes(votesOf(explained))}; ${wantedReplicas} wanted\n`;
   if (!operator) return `${votes}no operator is in progress`;
   const waits = operator.waitsFor ? `, waits: ${operator.waitsFor}` : '';
-  return `${votes}operator ${operator.operatorId ?? 0} (${kindOf(operator)}) is in progress: ${describeProgress(operator)}${waits}`;
+  return `${votes}operator ${operator.operatorId} (${kindOf(operator)}) is in progress: ${describeProgress(operator)}${waits}`;
 }
 
 const paint = (verdict: Verdict, { green, cyan, yellow, red }: Colours): string => {
@@ -73,9 +73,9 @@ const checkers = (explained: Explained, colours: Colours, width: number | undefi
   renderTable(
     ['CHECK', 'RESULT', 'BECAUSE'],
     explained.checkers.map(({ checker, verdict, text }) => [
-      checker ?? '',
+      checker,
       paint(verdictOf(verdict), colours),
-      text ?? '',
+      text,
     ]),
     colours,
     width,
@@ -85,9 +85,9 @@ const nodes = (explained: Explained, colours: Colours, width: number | undefined
   renderTable(
     ['NODE', 'REPLICA', 'BECAUSE'],
     explained.nodes.map(({ nodeId, member, couldTake, text }) => [
-      colours.bold(nodeId ?? ''),
+      colours.bold(nodeId),
       member ? 'has one' : couldTake ? 'could take one' : colours.yellow('not now'),
-      text ?? '',
+      text,
     ]),
     colours,
     width,
@@ -99,7 +99,7 @@ function history({ history: ended }: Explained, colours: Colours): string {
     .slice(0, HISTORY_SHOWN)
     .map(
       (operator) =>
-        `  ${operator.operatorId ?? 0} ${kindOf(operator)}: ${paintResult(resultOf(operator), colours)}${resultOf(operator) !== 'done' && operator.message ? ` (${operator.message})` : ''}, ${operator.reason || 'no reason given'}\n`,
+        `  ${operator.operatorId} ${kindOf(operator)}: ${paintResult(resultOf(operator), colours)}${resultOf(operator) !== 'done' && operator.message ? ` (${operator.message})` : ''}, ${operator.reason || 'no reason given'}\n`,
     );
   return `\nrecent operators\n${lines.join('')}`;
 }
@@ -112,15 +112,15 @@ function jsonOf(group: number, explained: Explained) {
     heard: explained.heard,
     waitsFor: explained.hearing?.waitsFor ?? '',
     checkers: explained.checkers.map(({ checker, verdict, text }) => ({
-      checker: checker ?? '',
+      checker,
       verdict: verdictOf(verdict),
-      text: text ?? '',
+      text,
     })),
     nodes: explained.nodes.map(({ nodeId, member, couldTake, text }) => ({
-      nodeId: nodeId ?? '',
-      member: member ?? false,
-      couldTake: couldTake ?? false,
-      text: text ?? '',
+      nodeId,
+      member,
+      couldTake,
+      text,
     })),
     operator: explained.operator ? operatorJson(explained.operator) : null,
     history: explained.history.map(operatorJson),

@@ -7,6 +7,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { type NodeChangeOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { isRunning } from '../../../health/groups/operators.js';
 import { labelsOf, stateOf } from '../../../health/nodes/node-state.js';
+import { pb } from '../../../proto/index.js';
 import type { NodeState } from '../../../proto/placement-names.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
@@ -133,8 +134,8 @@ export async function changeNode(
     );
     const isStuck = async (call: NodeChangeOptions): Promise<boolean> => {
       const seen = await checkDrain(call);
-      const { leaders, blocked } = seen.arithmetic ?? {};
-      return outageOf(seen) !== '' && (leaders ?? 0) > 0 && leaders === blocked;
+      const { leaders, blocked } = seen.arithmetic ?? new pb.QuorumArithmetic();
+      return outageOf(seen) !== '' && leaders > 0 && leaders === blocked;
     };
     const ended = await follow(invocation, operator, again, verb === 'drain' ? isStuck : undefined);
     if (!isRunning(ended))
@@ -163,8 +164,8 @@ function refuseOutage(answer: Answer, { allowOutage }: ChangeFlags, state: strin
 }
 
 function describeDone(verb: Verb, id: string, answer: Answer): string {
-  const { groups, leaders } = answer.arithmetic ?? {};
-  if (verb !== 'drain' || (groups ?? []).every(({ goesOn }) => goesOn === true)) return DONE[verb](id);
+  const { groups, leaders } = answer.arithmetic ?? new pb.QuorumArithmetic();
+  if (verb !== 'drain' || groups.every(({ goesOn }) => goesOn === true)) return DONE[verb](id);
   const leads = leaders
     ? `still leads ${plural(leaders, 'group')} that no other node can lead`
     : 'leads no groups';
@@ -182,7 +183,7 @@ async function replacement(
   invocation: Invocation,
   lost: Answer['node'],
 ): Promise<string> {
-  const { nodeId = '', peerAddress = '', clientAddress = '' } = lost ?? {};
+  const { nodeId, peerAddress, clientAddress } = lost ?? new pb.NodeDescriptor();
   const nodes = await client.cluster.nodes(invocation.call);
   const seeds = nodes.flatMap((node) => (node.nodeId === nodeId ? [] : [node.clientAddress])).join(',');
   const labels = labelsOf(lost).map(([key, value]) => ` --label ${key}=${value}`);
@@ -219,8 +220,8 @@ const of = (answer: Answer) => ({
 async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer): Promise<void> {
   const { arithmetic } = plan;
   if (!arithmetic) return;
-  const sums = arithmetic.groups ?? [];
-  for (const text of arithmetic.text ?? []) invocation.note(`${text}\n`);
+  const sums = arithmetic.groups;
+  for (const text of arithmetic.text) invocation.note(`${text}\n`);
   for (const [votes, groups] of shapesOf(sums)) {
     const [first] = groups;
     const fewer = first?.wantedAfter ?? 0;
@@ -238,29 +239,29 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
   const weak = sums.filter((sum) => sum.goesOn !== true || !goesSomewhere(sum));
   for (const sum of weak.slice(0, SUMS_SHOWN))
     invocation.note(
-      `  ${sum.text ?? ''}${goesSomewhere(sum) ? '' : `; ${verb === 'drain' ? 'no other replica can lead it now' : 'no other node can host its replica now'}`}\n`,
+      `  ${sum.text}${goesSomewhere(sum) ? '' : `; ${verb === 'drain' ? 'no other replica can lead it now' : 'no other node can host its replica now'}`}\n`,
     );
   if (verb === 'decommission') await sayZones(invocation, id, sums);
 }
 
 /** How many more voters of any kind may fail, the leader included, without stopping the group's sales. */
 function spareVoters(impact: GroupImpact): number {
-  const voters = impact.voters ?? 0;
-  const { selling, electing } = survivalOf({ voters, ackQuorum: impact.ackQuorum ?? 0 });
-  const down = voters - (impact.votersAlive ?? 0);
+  const voters = impact.voters;
+  const { selling, electing } = survivalOf({ voters, ackQuorum: impact.ackQuorum });
+  const down = voters - impact.votersAlive;
   return Math.max(0, Math.min(selling, electing) - down);
 }
 
 /** True if another node can take over this node's replica or leadership, or if the group shrinks and needs no replacement replica. */
 const goesSomewhere = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
-  (targetNodeId ?? '') !== '' || (wantedAfter ?? 0) > 0;
+  targetNodeId !== '' || wantedAfter > 0;
 
 /** Puts Raft groups in one category if they have the same ack quorum, and the same number of voters before and after the change. */
 function shapesOf(sums: readonly GroupImpact[]): [string, GroupImpact[]][] {
   const shapes = new Map<string, [string, GroupImpact[]]>();
   for (const sum of sums) {
-    const votes = `${plural(sum.voters ?? 0, 'voter')}, ack quorum ${sum.ackQuorum ?? 0}`;
-    const key = `${votes}, ${sum.wantedAfter ?? 0}`;
+    const votes = `${plural(sum.voters, 'voter')}, ack quorum ${sum.ackQuorum}`;
+    const key = `${votes}, ${sum.wantedAfter}`;
     shapes.set(key, [votes, [...(shapes.get(key)?.[1] ?? []), sum]]);
   }
   return [...shapes.values()];
@@ -277,7 +278,7 @@ async function sayZones(invocation: Invocation, id: string, sums: readonly Group
           : labelsOf(node).flatMap(([key, value]) => (key === 'zone' ? [value] : [])),
       ),
     ).size;
-  const voters = Math.max(0, ...sums.map((sum) => sum.wantedAfter || (sum.voters ?? 0)));
+  const voters = Math.max(0, ...sums.map((sum) => sum.wantedAfter || sum.voters));
   const zones = zonesOf(id);
   if (zones > 0 && zones < Math.min(voters, zonesOf('')))
     invocation.note(

@@ -8,6 +8,7 @@ import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/nodes
 import { OPERATORS_COUNTED } from '../../../health/placement.js';
 import { labelOf } from '../../../ops/launch/node/join-request.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -160,7 +161,7 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
   const { colours } = invocation;
   const certificate = formatCertificateDays(status, colours);
   const node = info?.node;
-  const known: Partial<NonNullable<typeof info>> = info ?? {};
+  const known: Partial<NonNullable<typeof info>> = info ?? new pb.NodePicture();
   const removed = stateOf(node) === 'removed';
   const facts: [string, string][] = [
     [
@@ -189,13 +190,13 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
   ];
   const moving = operators.map(
     (operator) =>
-      `  operator ${operator.operatorId ?? 0} (${subjectOf(operator)}): ${describeProgress(operator)}${operator.waitsFor ? `; ${colours.yellow('waits:')} ${operator.waitsFor}` : ''}\n`,
+      `  operator ${operator.operatorId} (${subjectOf(operator)}): ${describeProgress(operator)}${operator.waitsFor ? `; ${colours.yellow('waits:')} ${operator.waitsFor}` : ''}\n`,
   );
   const sums = leaving
     .slice(0, GROUPS_SHOWN)
     .map(
       ({ text, targetNodeId, wantedAfter }) =>
-        `  ${hanging(`${text ?? ''}${wantedAfter ? '' : `; ${targetNodeId ? `its replica could move to ${targetNodeId}` : colours.yellow('no other node can host its replica now')}`}`, 2, invocation.terminal.columns)}\n`,
+        `  ${hanging(`${text}${wantedAfter ? '' : `; ${targetNodeId ? `its replica could move to ${targetNodeId}` : colours.yellow('no other node can host its replica now')}`}`, 2, invocation.terminal.columns)}\n`,
     );
   const rest = leaving.length - sums.length;
   return {

@@ -1,4 +1,5 @@
 /** `railkv operator ...`: lists, shows and cancels operators, which are the placement driver's multi-step changes. */
+
 import type { Command } from '@commander-js/extra-typings';
 import type { OperationsApi, PlacementOperator, RailkvClient } from '../../../client/index.js';
 import {
@@ -10,6 +11,7 @@ import {
   stepsOf,
   subjectOf,
 } from '../../../health/groups/operators.js';
+import { pb } from '../../../proto/index.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -224,7 +226,7 @@ function addCancel(parent: Command, cli: Cli): void {
       const id = operatorNumber(text);
       const client = await invocation.client();
       const { operator, changed } = await client.operations.cancelOperator(id, invocation.call);
-      const ended: Partial<NonNullable<typeof operator>> = operator ?? {};
+      const ended: Partial<NonNullable<typeof operator>> = operator ?? new pb.Operator();
       if (!changed)
         return {
           human: `nothing to do: operator ${id} has already finished (${describeResult(resultOf(ended))})\n`,

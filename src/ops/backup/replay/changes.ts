@@ -45,7 +45,7 @@ export function changesOf(log: pb.GroupLog): Changes {
     erased: [],
   };
   for (const { type, data } of log.entries) {
-    if (type === pb.EntryType.ENTRY_TYPE_CONF_CHANGE || !data?.length) continue;
+    if (type === pb.EntryType.ENTRY_TYPE_CONF_CHANGE || !data.length) continue;
     if (log.group === PLACEMENT_GROUP) {
       const command = decodePlacementEntry(data)?.command;
       if (command?.registerLines || command?.recordFares || command?.changeRoom) changes.writes += 1;

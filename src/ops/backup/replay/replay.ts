@@ -273,4 +273,4 @@ class Replay implements ReplayHost {
 }
 
 const bytesOf = ({ entries }: pb.GroupLog): number =>
-  entries.reduce((sum, { data }) => sum + OVERHEAD_BYTES + (data?.length ?? 0), OVERHEAD_BYTES);
+  entries.reduce((sum, { data }) => sum + OVERHEAD_BYTES + data.length, OVERHEAD_BYTES);

@@ -96,7 +96,7 @@ export class ReplayedGroup {
     const { meta } = this.#members;
     const data = encodeSplitEntry(meta, { key, child, leader: meta.replica }, 0);
     await this.#load(data);
-    await this.#split(pb.CommandEntry.decode(data).split ?? {});
+    await this.#split(pb.CommandEntry.decode(data).split ?? new pb.SplitOrder());
   }
 
   /** Releases the group's rows from the cache. */
@@ -152,7 +152,7 @@ export class ReplayedGroup {
         Array.from(machine.adopt(bucket, await this.state.load(bucket, !isPaged(bucket))));
   }
 
-  async #split(order: pb.SplitOrder.$Properties): Promise<void> {
+  async #split(order: pb.SplitOrder): Promise<void> {
     const machine = this.#machine;
     if (machine instanceof PlacementMachine) fail('group 0 is never split');
     const { index, term } = this.applied;

@@ -182,11 +182,11 @@ async function register(
       };
       writeJoinedNode(data, entered);
       const peers = answer.nodes.map((each) => ({
-        nodeId: each.nodeId ?? '',
-        peerAddress: each.peerAddress ?? '',
-        clientAddress: each.clientAddress ?? '',
+        nodeId: each.nodeId,
+        peerAddress: each.peerAddress,
+        clientAddress: each.clientAddress,
         labels: { ...each.labels },
-        placement: each.placement ?? false,
+        placement: each.placement,
       }));
       return { node: entered, peers: peers.filter((each) => each.nodeId !== nodeId) };
     } catch (error) {

@@ -84,7 +84,7 @@ export interface TransferRules {
   readonly longestJourney: number;
 }
 
-export const transferRulesToWire = (rules: TransferRules): pb.TransferRules.$Properties => ({
+export const transferRulesToWire = (rules: TransferRules): pb.TransferRules => ({
   withinStationMs: rules.minTransfer,
   withinCityMs: rules.cityTransfer ?? 0,
   longestJourneyMs: rules.longestJourney,

@@ -21,10 +21,7 @@ export class Itineraries implements ItinerariesService, HasFaults {
     this.#planner = new Planner(new TimetableCache(source, env), rules, (compute) => queue.run(compute));
   }
 
-  async plan(
-    _caller: Caller,
-    request: pb.PlanItinerariesRequest.$Properties,
-  ): Promise<pb.PlanItinerariesResponse.$Properties> {
+  async plan(_caller: Caller, request: pb.PlanItinerariesRequest): Promise<pb.PlanItinerariesResponse> {
     return await this.#planner.plan(request);
   }
 

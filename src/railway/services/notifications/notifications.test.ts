@@ -3,6 +3,7 @@ import type { LedgerApi, Order, RailkvClient, TicketsApi } from '../../../client
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
+import { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import type { Channel, Failure } from './channel.js';
 import { Notifications } from './notifications.js';
@@ -81,7 +82,11 @@ describe('messages', () => {
 
   it('of an order are listed with their states, only for its buyer', async () => {
     const { notifications, deadlineMs } = service(HALF_TOLD);
-    const { messages } = await notifications.listMessages(ALICE, { reference: REFERENCE }, deadlineMs);
+    const { messages } = await notifications.listMessages(
+      ALICE,
+      new pb.ListMessagesRequest({ reference: REFERENCE }),
+      deadlineMs,
+    );
     expect(messages?.map(({ id, state }) => [id, state])).toEqual([
       [`${REFERENCE}#2/alice/1`, 'told'],
       [`${REFERENCE}#3/alice/1`, 'given up'],
@@ -89,7 +94,7 @@ describe('messages', () => {
       [`${REFERENCE}#5/alice/1`, 'waiting'],
     ]);
     const bob: Caller = { id: 'bob', role: 'buyer' };
-    const asked = { reference: REFERENCE, buyer: 'alice' };
+    const asked = new pb.ListMessagesRequest({ reference: REFERENCE, buyer: 'alice' });
     await expect(notifications.listMessages(bob, asked, deadlineMs)).rejects.toThrow(
       'may not act for others',
     );
@@ -98,7 +103,7 @@ describe('messages', () => {
   it('that are blocked by a missing mail server are listed for operators', async () => {
     const { notifications, way, deadlineMs } = service(HALF_TOLD);
     way.blocker = 'the services have no mail server';
-    const { messages } = await notifications.listMessages(OPERATOR, {}, deadlineMs);
+    const { messages } = await notifications.listMessages(OPERATOR, new pb.ListMessagesRequest(), deadlineMs);
     expect(messages?.map(({ revision, state, failure }) => [revision, state, failure])).toEqual([
       [3, 'given up', 'webhook: it answered 500'],
       [5, 'waiting', 'the services have no mail server'],
@@ -107,21 +112,23 @@ describe('messages', () => {
 
   it('that were given up are listed only for operators and services', async () => {
     const { notifications, deadlineMs } = service(HALF_TOLD);
-    const { messages } = await notifications.listMessages(OPERATOR, {}, deadlineMs);
+    const { messages } = await notifications.listMessages(OPERATOR, new pb.ListMessagesRequest(), deadlineMs);
     expect(messages).toMatchObject([
       { id: `${REFERENCE}#3/alice/1`, buyer: 'alice', failure: 'webhook: it answered 500' },
     ]);
-    await expect(notifications.listMessages(ALICE, {}, deadlineMs)).rejects.toThrow('one of your orders');
-    await expect(notifications.listMessages(OPERATOR, { limit: 5_000 }, deadlineMs)).rejects.toThrow(
-      'at most 1000',
+    await expect(notifications.listMessages(ALICE, new pb.ListMessagesRequest(), deadlineMs)).rejects.toThrow(
+      'one of your orders',
     );
+    await expect(
+      notifications.listMessages(OPERATOR, new pb.ListMessagesRequest({ limit: 5_000 }), deadlineMs),
+    ).rejects.toThrow('at most 1000');
   });
 });
 
 describe('a manually resent message', () => {
   it('keeps its id, and no longer counts as given up once delivered', async () => {
     const { notifications, sent, deadlineMs } = service(HALF_TOLD);
-    const again = { id: `${REFERENCE}#3/alice/1` };
+    const again = new pb.ResendRequest({ id: `${REFERENCE}#3/alice/1` });
     expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({
       state: 'told',
       failure: '',
@@ -130,10 +137,12 @@ describe('a manually resent message', () => {
   });
 
   it('with only_failed is sent once, and only on a channel that failed', async () => {
-    const again = { id: `${REFERENCE}#3/alice/1`, onlyFailed: true };
+    const again = new pb.ResendRequest({ id: `${REFERENCE}#3/alice/1`, onlyFailed: true });
     const { notifications, sent, deadlineMs } = service(HALF_TOLD);
     for (const _ of [1, 2])
-      expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({ state: 'told' });
+      expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({
+        state: 'told',
+      });
     expect(sent).toHaveLength(1);
 
     const byMail = service({ ...HALF_TOLD, untold: [{ revision: 3, failure: 'e-mail: 550 5.1.1 unknown' }] });
@@ -149,7 +158,8 @@ describe('a manually resent message', () => {
       sent.push(id);
       return new Promise((resolve) => clock.after(90_000, () => resolve(undefined)));
     };
-    const resend = () => notifications.resend(OPERATOR, { id: `${REFERENCE}#3/alice/1` }, deadlineMs);
+    const resend = () =>
+      notifications.resend(OPERATOR, new pb.ResendRequest({ id: `${REFERENCE}#3/alice/1` }), deadlineMs);
     expect(await clock.run(Promise.all([resend(), resend()]))).toMatchObject([
       { state: 'told' },
       { state: 'told' },
@@ -166,7 +176,7 @@ describe('a manually resent message', () => {
   it('says why it did not arrive, and stays given up', async () => {
     const { notifications, ledger, world, deadlineMs } = service(HALF_TOLD);
     world.failure = { why: 'nobody listens there' };
-    const again = { id: `${REFERENCE}#3`, buyer: 'alice' };
+    const again = new pb.ResendRequest({ id: `${REFERENCE}#3`, buyer: 'alice' });
     expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({
       state: 'given up',
       failure: 'webhook: nobody listens there',
@@ -184,15 +194,21 @@ describe('a manually resent message', () => {
       send: async () => ({ why: 'the mailbox is still full' }),
     };
     const { notifications, ledger, sent, deadlineMs } = service({ ...HALF_TOLD, untold }, undefined, [mail]);
-    await notifications.resend(OPERATOR, { id: `${REFERENCE}#3/alice/1`, onlyFailed: true }, deadlineMs);
+    await notifications.resend(
+      OPERATOR,
+      new pb.ResendRequest({ id: `${REFERENCE}#3/alice/1`, onlyFailed: true }),
+      deadlineMs,
+    );
     expect(sent).toHaveLength(1);
     expect(ledger.said).toEqual([[REFERENCE, { revision: 3, failure: 'e-mail: the mailbox is still full' }]]);
   });
 
   it('does not mark earlier pending messages as delivered', async () => {
     const { notifications, ledger, deadlineMs } = service(orderOf('o1', ['sold', 'refunded'].map(change)));
-    const again = { id: `${REFERENCE}#2`, buyer: 'alice' };
-    expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({ state: 'told' });
+    const again = new pb.ResendRequest({ id: `${REFERENCE}#2`, buyer: 'alice' });
+    expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({
+      state: 'told',
+    });
     expect(ledger.said).toEqual([]);
   });
 
@@ -203,6 +219,8 @@ describe('a manually resent message', () => {
     [`${REFERENCE}#3/alice/2`, 'has no message #3'],
   ])('is refused where there is none: %s', async (id, why) => {
     const { notifications, deadlineMs } = service(HALF_TOLD);
-    await expect(notifications.resend(OPERATOR, { id, buyer: 'alice' }, deadlineMs)).rejects.toThrow(why);
+    await expect(
+      notifications.resend(OPERATOR, new pb.ResendRequest({ id, buyer: 'alice' }), deadlineMs),
+    ).rejects.toThrow(why);
   });
 });

@@ -101,7 +101,7 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
 
   async listMessages(
     caller: Caller,
-    { reference, buyer, limit }: pb.ListMessagesRequest.$Properties,
+    { reference, buyer, limit }: pb.ListMessagesRequest,
     deadlineMs: number,
   ): Promise<pb.ListMessagesResponse.$Properties> {
     const most = limit || LIST_DEFAULT;
@@ -147,10 +147,10 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
 
   async resend(
     caller: Caller,
-    { id, buyer, onlyFailed }: pb.ResendRequest.$Properties,
+    { id, buyer, onlyFailed }: pb.ResendRequest,
     deadlineMs: number,
   ): Promise<pb.Message.$Properties> {
-    const asked = parseMessageId(id ?? '');
+    const asked = parseMessageId(id);
     if (asked === undefined)
       throw new RailkvError(
         'INVALID_REQUEST',

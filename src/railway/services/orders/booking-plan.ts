@@ -32,10 +32,7 @@ export interface BookingPlan {
 }
 
 /** Returns the legs or choices. @throws RailkvError INVALID_REQUEST */
-export function purchasesOf({
-  itinerary,
-  waitlist,
-}: pb.PlaceRequest.$Properties): readonly pb.Purchase.$Properties[] {
+export function purchasesOf({ itinerary, waitlist }: pb.PlaceRequest): readonly pb.Purchase[] {
   const [legs, back, choices] = [itinerary?.legs ?? [], itinerary?.returnLegs ?? [], waitlist?.choices ?? []];
   if (itinerary && (legs.length === 0 || Math.max(legs.length, back.length) > LEGS_EACH_WAY_MAX))
     throw invalid(
@@ -44,11 +41,11 @@ export function purchasesOf({
     );
   if (waitlist && (choices.length === 0 || choices.length > CHOICES_MAX))
     throw invalid('choices', `the waitlist request has ${choices.length} choices: give 1 to ${CHOICES_MAX}`);
-  if (choices.some(({ passengers }) => passengers?.some(({ seat }) => seat)))
+  if (choices.some(({ passengers }) => passengers.some(({ seat }) => seat)))
     throw invalid('seats', 'a waitlist request takes any free seats: omit the seats');
   const all = [...legs, ...back, ...choices];
   const parties = all.map(({ passengers }) =>
-    JSON.stringify(passengers?.map(({ passengerId, kind }) => [passengerId, kind ?? ''])),
+    JSON.stringify(passengers.map(({ passengerId, kind }) => [passengerId, kind])),
   );
   if (new Set(parties).size > 1)
     throw invalid(

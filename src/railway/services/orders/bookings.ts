@@ -46,7 +46,7 @@ const LATE_MS = TURN_MS_MAX / 2;
 interface Attempt {
   readonly caller: Caller;
   readonly buyer: string;
-  readonly request: pb.PlaceRequest.$Properties;
+  readonly request: pb.PlaceRequest;
   readonly intents: readonly OrderIntent[];
   readonly tariff: Tariff;
   readonly call: OperationCall;
@@ -65,7 +65,7 @@ export class Bookings {
   async place(
     caller: Caller,
     buyer: string,
-    request: pb.PlaceRequest.$Properties,
+    request: pb.PlaceRequest,
     tariff: Tariff,
     call: OperationCall,
   ): Promise<Order> {

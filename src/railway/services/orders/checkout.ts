@@ -7,7 +7,7 @@
 import { actingFor } from '../../../edge/identity/acting-for.js';
 import { describe } from '../../../env/describe.js';
 import type { Clock, Logger } from '../../../env/env.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { orderName } from '../new-orders.js';
 import { checkReturnUrl } from '../payments/return-url.js';
@@ -35,7 +35,7 @@ export class Checkout {
   /** Returns the order even if its payment fails, because the caller would take an error to mean that no seats are held. */
   async run(
     caller: Caller,
-    { buyer, pay }: pb.PlaceRequest.$Properties,
+    { buyer, pay }: pb.PlaceRequest,
     deadlineMs: number,
     place: () => Promise<pb.PlacedOrder.$Properties>,
   ): Promise<pb.PlacedOrder.$Properties> {
@@ -47,14 +47,14 @@ export class Checkout {
     const owner = actingFor(caller, buyer).caller;
     const request = {
       reference,
-      buyer: buyer ?? '',
+      buyer,
       returnUrl,
       onPhone: pay?.onPhone === true,
       language: pay?.language ?? '',
     };
     try {
       const payment = await this.#waits.run(orderName(reference, owner), () =>
-        rooms.watchPayment(owner, () => payments.begin(caller, request, deadlineMs)),
+        rooms.watchPayment(owner, () => payments.begin(caller, new pb.GetPlacedRequest(request), deadlineMs)),
       );
       return { ...placed, payment: payment ?? null };
     } catch (error) {

@@ -44,10 +44,10 @@ export interface ErasureParts {
 /** @throws RailkvError INVALID_REQUEST or BUYER_UNSETTLED, before anything is deleted */
 export async function eraseBuyer(
   parts: ErasureParts,
-  request: pb.EraseBuyerRequest.$Properties,
+  request: pb.EraseBuyerRequest,
   call: CallOptions,
-): Promise<pb.BuyerErasure.$Properties> {
-  const buyer = request.buyer ?? '';
+): Promise<pb.BuyerErasure> {
+  const buyer = request.buyer;
   if (!CALLER_SHAPE.test(buyer))
     throw new RailkvError(
       'INVALID_REQUEST',

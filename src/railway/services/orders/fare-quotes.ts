@@ -24,12 +24,12 @@ export class FareQuotes {
   ) {}
 
   async journeys(
-    asked: readonly pb.Journey.$Properties[],
+    asked: readonly pb.Journey[],
     tariff: Tariff,
     call: CallOptions,
   ): Promise<pb.FaresResponse.$Properties> {
     refuseMoreThan(PRICED_JOURNEYS_MAX, asked, 'journeys');
-    const quote = async (journey: pb.Journey.$Properties): Promise<pb.JourneyFares.$Properties> => {
+    const quote = async (journey: pb.Journey): Promise<pb.JourneyFares.$Properties> => {
       const plan = await readPlan(this.plans, journey, call);
       const stops = plan && stopsIn(plan, journey);
       if (plan === undefined || stops === undefined || stops.some((at) => plan.stops[at] === undefined))
@@ -52,7 +52,7 @@ export class FareQuotes {
 /** @returns undefined if the run does not exist */
 export async function readPlan(
   plans: RunPlans,
-  asked: pb.Journey.$Properties,
+  asked: pb.Journey,
   call: CallOptions,
 ): Promise<Plan | undefined> {
   const { run, planVersion } = asked;
@@ -60,7 +60,7 @@ export async function readPlan(
     return await plans.of(
       { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
       call,
-      (cached) => cached.version >= (planVersion ?? 0) && stopsIn(cached, asked) !== undefined,
+      (cached) => cached.version >= planVersion && stopsIn(cached, asked) !== undefined,
     );
   } catch (error) {
     if (!(error instanceof RailkvError) || !WITHOUT_PRICE.has(error.reason)) throw error;
@@ -74,9 +74,9 @@ export function refuseMoreThan(max: number, { length }: readonly unknown[], item
 }
 
 /** The indexes of a journey's stops in a plan, or undefined if the plan has other stations there. */
-function stopsIn(plan: Plan, journey: pb.Journey.$Properties): readonly [number, number] | undefined {
-  const from = { stop: journey.fromStop ?? 0, station: journey.fromStation ?? '' };
-  const to = { stop: journey.toStop ?? 0, station: journey.toStation ?? '' };
+function stopsIn(plan: Plan, journey: pb.Journey): readonly [number, number] | undefined {
+  const from = { stop: journey.fromStop, station: journey.fromStation };
+  const to = { stop: journey.toStop, station: journey.toStation };
   const stops = presentStops(plan, from, to);
   const matches = [from, to].every(
     ({ station }, end) => station === '' || plan.stops[stops[end]!]?.station === station,

@@ -8,7 +8,7 @@ import type { CallOptions, FareTableQuery } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { sleep } from '../../../env/sleep.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { departureDayOf } from '../../../rules/orders/rooms.js';
 import { contentHash } from '../../../rules/trains/plan-hash.js';
 import {
@@ -70,7 +70,7 @@ export class FareTables {
   }
 
   async read(
-    asked: readonly pb.FareTablesRequest.Run.$Properties[],
+    asked: readonly pb.FareTablesRequest.Run[],
     tariff: Tariff,
     call: CallOptions,
   ): Promise<pb.FareTablesResponse.$Properties> {
@@ -141,7 +141,7 @@ export class FareTables {
   }
 
   async #planOf({ run, planVersion }: Query, call: CallOptions): Promise<Plan | undefined> {
-    const plan = await readPlan(this.plans, { run, planVersion }, call);
+    const plan = await readPlan(this.plans, new pb.Journey({ run, planVersion }), call);
     return plan?.version === (planVersion || 1) ? plan : undefined;
   }
 
@@ -216,18 +216,12 @@ class Response {
   }
 }
 
-const queryOf = ({
-  run,
+const queryOf = ({ run, planVersion, schedule, classes, knownHash }: pb.FareTablesRequest.Run): Query => ({
+  run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
   planVersion,
   schedule,
   classes,
   knownHash,
-}: pb.FareTablesRequest.Run.$Properties): Query => ({
-  run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
-  planVersion: planVersion ?? 0,
-  schedule: schedule ?? '',
-  classes: classes ?? [],
-  knownHash: knownHash ?? '',
 });
 
 const isModest = (classes: readonly string[]): boolean =>

@@ -45,7 +45,7 @@ export class OrderAdmission {
    */
   async run<T>(
     buyer: string,
-    request: pb.PlaceRequest.$Properties,
+    request: pb.PlaceRequest,
     call: CallOptions,
     place: (call: CallOptions) => Promise<T>,
   ): Promise<T> {
@@ -77,13 +77,13 @@ export class OrderAdmission {
     throw new RailkvError('SERVER_BUSY', 'the order timed out while it waited to begin: repeat it');
   }
 
-  #looksSoldOut(purchase: pb.Purchase.$Properties): boolean {
+  #looksSoldOut(purchase: pb.Purchase): boolean {
     return this.journeys.looksSoldOut({
-      run: new pb.RunKey(purchase.run ?? {}),
-      class: purchase.class ?? '',
-      fromStop: purchase.fromStop ?? 0,
-      toStop: purchase.toStop ?? 0,
-      seats: purchase.passengers?.length ?? 0,
+      run: new pb.RunKey(purchase.run ?? new pb.RunKey()),
+      class: purchase.class,
+      fromStop: purchase.fromStop,
+      toStop: purchase.toStop,
+      seats: purchase.passengers.length,
     });
   }
 }

@@ -21,7 +21,7 @@ export interface OrderIntent {
   readonly from: PlannedStop;
   readonly to: PlannedStop;
   readonly class: string;
-  readonly passengers: readonly pb.Passenger.$Properties[];
+  readonly passengers: readonly pb.Passenger[];
   /** The total price that the buyer was shown, or undefined to accept any price. */
   readonly price: number | undefined;
   /** The longest hold that the buyer wants. The rules may shorten it. */
@@ -61,9 +61,7 @@ export function faresOf(
     );
   }
   const { currency } = fares.table;
-  const amounts = passengers.map(({ kind }) =>
-    fareOfKind(rules.reducedFares, kind ?? '', quote.amount, currency),
-  );
+  const amounts = passengers.map(({ kind }) => fareOfKind(rules.reducedFares, kind, quote.amount, currency));
   if (rules.freeNeedsPaying) checkPayingPassenger(amounts);
   checkPrice(price, sum(amounts), currency);
   return { fares: amounts, currency };

@@ -119,7 +119,12 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     });
     // `buyer` is already mapped, so the service names it under its own role. An agency's role would map it again.
     const settle: SettleLinks = (caller, buyer, order, { timeoutMs = Infinity }) =>
-      this.#look({ id: caller.id, role: 'service' }, { buyer }, order, clock.wallMs() + timeoutMs);
+      this.#look(
+        { id: caller.id, role: 'service' },
+        new pb.GetPlacedRequest({ buyer }),
+        order,
+        clock.wallMs() + timeoutMs,
+      );
     this.#settling = new BoundedWaits(clock, SETTLE_MS_MAX);
     this.#placing = new Placing(this.#steps, options.payments.newOrders);
     this.#checkout = new Checkout(options);
@@ -162,23 +167,23 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async fares(
     _caller: Caller,
-    { journeys }: pb.FaresRequest.$Properties,
+    { journeys }: pb.FaresRequest,
     deadlineMs: number,
   ): Promise<pb.FaresResponse.$Properties> {
-    return await this.#quotes.journeys(journeys ?? [], this.options.tariff(), this.#call(deadlineMs));
+    return await this.#quotes.journeys(journeys, this.options.tariff(), this.#call(deadlineMs));
   }
 
   async fareTables(
     _caller: Caller,
-    { runs }: pb.FareTablesRequest.$Properties,
+    { runs }: pb.FareTablesRequest,
     deadlineMs: number,
   ): Promise<pb.FareTablesResponse.$Properties> {
-    return await this.#tables.read(runs ?? [], this.options.tariff(), this.#call(deadlineMs));
+    return await this.#tables.read(runs, this.options.tariff(), this.#call(deadlineMs));
   }
 
   async place(
     caller: Caller,
-    request: pb.PlaceRequest.$Properties,
+    request: pb.PlaceRequest,
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     const buyer = buyerOf(caller, request);
@@ -206,12 +211,12 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async quoteChange(
     caller: Caller,
-    request: pb.QuoteChangeRequest.$Properties,
+    request: pb.QuoteChangeRequest,
     deadlineMs: number,
   ): Promise<pb.ChangeQuote.$Properties> {
     return await this.#changes.quote(
       buyerOf(caller, request),
-      request.change ?? {},
+      request.change ?? new pb.ChangePurchase(),
       this.options.tariff(),
       this.#call(deadlineMs),
     );
@@ -219,21 +224,21 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async identifyPassengers(
     _caller: Caller,
-    { documents }: pb.IdentifyPassengersRequest.$Properties,
+    { documents }: pb.IdentifyPassengersRequest,
     deadlineMs: number,
-  ): Promise<pb.IdentifyPassengersResponse.$Properties> {
-    return { passengerIds: await this.options.passengerIds.of(documents ?? [], this.#call(deadlineMs)) };
+  ): Promise<pb.IdentifyPassengersResponse> {
+    return { passengerIds: await this.options.passengerIds.of(documents, this.#call(deadlineMs)) };
   }
 
   async get(
     caller: Caller,
-    request: pb.GetPlacedRequest.$Properties,
+    request: pb.GetPlacedRequest,
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     const buyer = buyerOf(caller, request);
     const asked = readOptionOf(request.read);
     const call = { ...this.#call(deadlineMs), buyer, ...asked };
-    const stored = await this.options.railkv.tickets.order(request.reference ?? '', call);
+    const stored = await this.options.railkv.tickets.order(request.reference, call);
     // A barcode would make a refunded ticket look valid, and the other steps need a quorum.
     if (asked.read === 'stale') return placedOrder(stored);
     const isSettled = request.skipProvider || !(awaitsProvider(stored) || hasPendingLink(stored));
@@ -248,17 +253,18 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
   /** Lets the payment service check the order's payment and settle its links, and returns the order as it is then. */
   async #look(
     caller: Caller,
-    request: pb.GetPlacedRequest.$Properties,
+    request: pb.GetPlacedRequest,
     order: Order,
     deadlineMs: number,
   ): Promise<Order> {
     const { reference } = order;
     const look = (): Promise<pb.PlacedOrder.$Properties> =>
-      this.options.payments.look(caller, { ...request, reference }, deadlineMs);
+      this.options.payments.look(caller, new pb.GetPlacedRequest({ ...request, reference }), deadlineMs);
     try {
       if (!order.links) return await this.options.payments.checkPayment(order, buyerOf(caller, request));
       const placed = await this.#settling.run(orderName(reference, buyerOf(caller, request)), look);
-      if (placed === undefined) return await this.#order(caller, { ...request, reference }, deadlineMs);
+      if (placed === undefined)
+        return await this.#order(caller, new pb.GetPlacedRequest({ ...request, reference }), deadlineMs);
       // A payment service in this process passes its response without encoding it, so the response may lack its defaults.
       return orderFrom(pb.PlacedOrder.decode(pb.PlacedOrder.encode(placed).finish()).order);
     } catch (error) {
@@ -270,18 +276,18 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async list(
     caller: Caller,
-    request: pb.ListPlacedRequest.$Properties,
+    request: pb.ListPlacedRequest,
     deadlineMs: number,
   ): Promise<pb.ListPlacedResponse.$Properties> {
     const { limit, before } = request;
-    if ((limit ?? 0) > LISTED_MAX)
+    if (limit > LISTED_MAX)
       throw new RailkvError(
         'INVALID_REQUEST',
         `${limit} orders are too many for a page: ask for ${LISTED_MAX} at most`,
       );
     const buyer = buyerOf(caller, request);
     const call = this.#call(deadlineMs);
-    const { references, next } = await this.#listed.list(buyer, before ?? 0, limit || LISTED, call);
+    const { references, next } = await this.#listed.list(buyer, before, limit || LISTED, call);
     const found = await Promise.allSettled(
       references.map((reference) => this.#steps.find(reference, buyer, call)),
     );
@@ -296,13 +302,13 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async cancel(
     caller: Caller,
-    request: pb.GetPlacedRequest.$Properties,
+    request: pb.GetPlacedRequest,
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     const call = { ...this.#change(caller, request, deadlineMs), buyer: buyerOf(caller, request) };
     const { tickets } = this.options.railkv;
-    this.options.payments.newOrders.take(request.reference ?? '', call.buyer);
-    const cancelled = await tickets.cancel(request.reference ?? '', call).catch(async (error: unknown) => {
+    this.options.payments.newOrders.take(request.reference, call.buyer);
+    const cancelled = await tickets.cancel(request.reference, call).catch(async (error: unknown) => {
       if (!(error instanceof RailkvError) || error.reason !== 'LINKED_ORDER') throw error;
       const link = payerLink(await this.#order(caller, request, deadlineMs, SETTLING));
       if (link === undefined || link.kind === 'change') throw error;
@@ -316,7 +322,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async quoteRefund(
     caller: Caller,
-    request: pb.QuoteRefundRequest.$Properties,
+    request: pb.QuoteRefundRequest,
     deadlineMs: number,
   ): Promise<pb.RefundQuote.$Properties> {
     const returned = await this.#returned(caller, request, deadlineMs);
@@ -330,20 +336,20 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async refund(
     caller: Caller,
-    request: pb.RefundPlacedRequest.$Properties,
+    request: pb.RefundPlacedRequest,
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     const returned = await this.#returned(caller, request, deadlineMs, SETTLING);
     const reader = this.#reader(returned.buyer, deadlineMs, SETTLING);
     const itinerary = await reader.standing(returned.order, returned.asked);
     if (itinerary?.brokenUntilMs) await keepWaivers(this.options.railkv.ledger, reader, returned.order);
-    const refund = this.#refunds.make({ ...returned, itinerary }, request.back ?? 0);
+    const refund = this.#refunds.make({ ...returned, itinerary }, request.back);
     return placedOrder(await refund.catch(about(returned.order)));
   }
 
   async refundInFull(
     caller: Caller,
-    request: pb.RefundInFullRequest.$Properties,
+    request: pb.RefundInFullRequest,
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     checkRefundInFull(request);
@@ -352,24 +358,21 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     return placedOrder(await refund.catch(about(returned.order)));
   }
 
-  async setContact(caller: Caller, request: pb.Contact.$Properties): Promise<pb.Contact.$Properties> {
+  async setContact(caller: Caller, request: pb.Contact): Promise<pb.Contact.$Properties> {
     const buyer = buyerOf(caller, request);
     const { email, webhook, secret, language } = request;
     const update = {
-      ...(request.keepEmail !== true && { email: email ?? '' }),
-      ...(request.keepWebhook !== true && { webhook: webhook ?? '' }),
-      secret: secret ?? '',
-      language: language ?? '',
+      ...(request.keepEmail !== true && { email }),
+      ...(request.keepWebhook !== true && { webhook }),
+      secret,
+      language,
     };
     // A gateway only passes the call on, so its own withdrawal must not disable the webhooks of all its visitors.
     const setter = caller.role === 'shop' ? request.auditSeller || buyer : caller.id;
     return this.#shown(buyer, await this.options.contacts.set(buyer, update, setter));
   }
 
-  async getContact(
-    caller: Caller,
-    request: pb.GetContactRequest.$Properties,
-  ): Promise<pb.Contact.$Properties> {
+  async getContact(caller: Caller, request: pb.GetContactRequest): Promise<pb.Contact.$Properties> {
     const buyer = buyerOf(caller, request);
     const contact = await this.options.contacts.get(buyer);
     return this.#shown(buyer, contact && { ...contact, secret: undefined });
@@ -377,7 +380,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async listPassengers(
     caller: Caller,
-    request: pb.ListPassengersRequest.$Properties,
+    request: pb.ListPassengersRequest,
     deadlineMs: number,
   ): Promise<pb.SavedPassengers.$Properties> {
     return savedMessage(await this.#saved.list(buyerOf(caller, request), this.#call(deadlineMs)));
@@ -385,17 +388,13 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async updatePassengers(
     caller: Caller,
-    request: pb.UpdatePassengersRequest.$Properties,
+    request: pb.UpdatePassengersRequest,
     deadlineMs: number,
   ): Promise<pb.SavedPassengers.$Properties> {
     return savedMessage(await this.#saved.update(buyerOf(caller, request), request, this.#call(deadlineMs)));
   }
 
-  eraseBuyer(
-    _caller: Caller,
-    request: pb.EraseBuyerRequest.$Properties,
-    deadlineMs: number,
-  ): Promise<pb.BuyerErasure.$Properties> {
+  eraseBuyer(_caller: Caller, request: pb.EraseBuyerRequest, deadlineMs: number): Promise<pb.BuyerErasure> {
     const { railkv, clock } = this.options;
     return eraseBuyer(
       { railkv, clock, find: (...order) => this.#steps.find(...order) },
@@ -418,14 +417,14 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async #returned(
     caller: Caller,
-    request: pb.QuoteRefundRequest.$Properties,
+    request: pb.QuoteRefundRequest,
     deadlineMs: number,
     priority?: CallOptions,
   ): Promise<TicketReturn> {
     return {
-      order: await this.#order(caller, request, deadlineMs, priority),
+      order: await this.#order(caller, new pb.GetPlacedRequest(request), deadlineMs, priority),
       buyer: buyerOf(caller, request),
-      asked: request.passengerIds ?? [],
+      asked: request.passengerIds,
       rules: this.options.tariff().rules,
       call: operationCall(this.options.clock, { ...this.#change(caller, request, deadlineMs), ...priority }),
     };
@@ -448,12 +447,12 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
   /** @throws RailkvError ORDER_NOT_FOUND */
   async #order(
     caller: Caller,
-    { reference, buyer }: pb.GetPlacedRequest.$Properties,
+    { reference, buyer }: pb.GetPlacedRequest,
     deadlineMs: number,
     priority?: CallOptions,
   ): Promise<Order> {
-    const call = { ...this.#call(deadlineMs), ...priority, buyer: buyerOf(caller, { buyer: buyer ?? '' }) };
-    return await this.options.railkv.tickets.order(reference ?? '', { ...call, read: 'linearizable' });
+    const call = { ...this.#call(deadlineMs), ...priority, buyer: buyerOf(caller, { buyer }) };
+    return await this.options.railkv.tickets.order(reference, { ...call, read: 'linearizable' });
   }
 
   /** Returns the options of the commands that change an order. They tell the node on whose behalf each command is sent. */

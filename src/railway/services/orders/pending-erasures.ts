@@ -2,6 +2,7 @@
  * Repeats the erasures of buyers that a restore has undone. They wait for the reconciliation, and then for the buyer's refunds and
  * notifications, because those need the contact details. Every process may do this, because an erasure is idempotent.
  */
+
 import { z } from 'zod';
 import type { RailkvClient } from '../../../client/index.js';
 import { restoreRecords } from '../../../client/kv/restore-records.js';
@@ -9,6 +10,7 @@ import { StoredRecords } from '../../../client/kv/stored-records.js';
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
+import { pb } from '../../../proto/index.js';
 import { CALLER_SHAPE } from '../../../proto/principal.js';
 import { PENDING_ERASURE_KEYS } from '../../../rules/cluster/restore-record.js';
 import { findOrder } from '../../sales/booking/read.js';
@@ -77,9 +79,9 @@ export class PendingErasures {
       return typeof order === 'string' ? undefined : order;
     };
     const parts = { railkv, find, clock: env.clock };
-    const { unsettled } = await eraseBuyer(parts, { buyer, dryRun: true }, {});
-    if (!isOverdue && unsettled?.some(({ cause }) => cause !== 'journey')) return false;
-    await eraseBuyer(parts, { buyer, force: true }, {});
+    const { unsettled } = await eraseBuyer(parts, new pb.EraseBuyerRequest({ buyer, dryRun: true }), {});
+    if (!isOverdue && unsettled.some(({ cause }) => cause !== 'journey')) return false;
+    await eraseBuyer(parts, new pb.EraseBuyerRequest({ buyer, force: true }), {});
     return true;
   }
 }

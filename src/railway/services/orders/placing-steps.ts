@@ -101,7 +101,7 @@ export class PlacingSteps {
     caller: Caller,
     buyer: string,
     intent: OrderIntent,
-    request: pb.PlaceRequest.$Properties,
+    request: pb.PlaceRequest,
   ): Promise<Turn | undefined> {
     const { rooms, soldOut: known } = this.parts;
     if (rooms.covers(intent.plan)) return await rooms.admit(caller, buyer, journeyOf(intent), request);
@@ -173,28 +173,28 @@ export class PlacingSteps {
 
   /** @param isTimed Whether the plan must have the current times and delays, because a connection is checked with them. */
   async intentOf(
-    request: pb.PlaceRequest.$Properties,
-    purchase: pb.Purchase.$Properties | null | undefined,
+    request: pb.PlaceRequest,
+    purchase: pb.Purchase | null | undefined,
     { rules }: Tariff,
     call: CallOptions,
     isTimed = false,
   ): Promise<OrderIntent> {
     const { key, price } = request;
-    if (!CALLER_SHAPE.test(key ?? ''))
+    if (!CALLER_SHAPE.test(key))
       throw invalid(
         'key',
         'the key must be 1 to 64 printable ASCII characters without spaces: use a new key for each order',
       );
     const run = purchase?.run;
     if (!purchase || !run) throw invalid('purchase', 'the order names no run');
-    if (purchase.currency || (purchase.fares ?? []).length > 0)
+    if (purchase.currency || purchase.fares.length > 0)
       throw invalid('purchase', 'the order service sets the price: omit fares and currency');
-    if (purchase.links?.length || purchase.waitUntilMs)
+    if (purchase.links.length || purchase.waitUntilMs)
       throw invalid('purchase', 'the order service links orders itself: use itinerary, waitlist or change');
     if (purchase.corrects)
       throw invalid('purchase', 'the order service corrects orders itself: use replaces');
     const plan = await this.parts.plans.of(
-      { line: run.line ?? '', train: run.train ?? '', date: run.date ?? '' },
+      { line: run.line, train: run.train, date: run.date },
       call,
       (cached) =>
         !isTimed &&
@@ -204,8 +204,8 @@ export class PlacingSteps {
     // A retry must find its order even if the run has gained a stop since the first attempt.
     const [fromStop, toStop] = presentStops(
       plan,
-      { stop: purchase.fromStop ?? 0, station: purchase.fromStation ?? '' },
-      { stop: purchase.toStop ?? 0, station: purchase.toStation ?? '' },
+      { stop: purchase.fromStop, station: purchase.fromStation },
+      { stop: purchase.toStop, station: purchase.toStation },
     );
     const [from, to] = [stopOf(plan, fromStop), stopOf(plan, toStop)];
     for (const [stop, station] of [
@@ -218,17 +218,17 @@ export class PlacingSteps {
           `stop ${stop.stop} of ${plan.run.train} is ${stop.station}, not ${station}`,
         );
     return {
-      key: key ?? '',
-      keyUse: request.keyUse ?? KEY_USE_OPEN,
-      reference: formatOrderReference({ ...plan.run, orderId: key ?? '' }),
+      key,
+      keyUse: request.keyUse,
+      reference: formatOrderReference({ ...plan.run, orderId: key }),
       plan,
       from,
       to,
-      class: purchase.class ?? '',
-      passengers: purchase.passengers ?? [],
+      class: purchase.class,
+      passengers: purchase.passengers,
       price: request.expectedPrice ?? (price || undefined),
       holdMs: purchase.holdMs || Number.POSITIVE_INFINITY,
-      replaces: request.replaces ?? '',
+      replaces: request.replaces,
     };
   }
 
@@ -389,8 +389,8 @@ export const isSoleAttempt = ({ keyUse }: OrderIntent): boolean =>
 const isFreeByRule = ({ passengers }: OrderIntent, { fares }: Price): boolean =>
   sum(fares) === 0 && passengers.every(({ kind }) => kind);
 
-const passengerFrom = ({ passengerId, preference, seat, kind }: pb.Passenger.$Properties): Passenger => ({
-  id: passengerId ?? '',
+const passengerFrom = ({ passengerId, preference, seat, kind }: pb.Passenger): Passenger => ({
+  id: passengerId,
   ...((preference === 'window' || preference === 'aisle') && { preference }),
   ...(seat && { seat }),
   ...(kind && { kind }),

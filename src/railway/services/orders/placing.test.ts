@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
 import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import { NewOrders } from '../new-orders.js';
 import type { BuyerOrders } from './buyer-orders.js';
@@ -54,7 +55,7 @@ function placing(order: () => Promise<unknown>, priceProblem?: string): Promise<
   const placed = new Placing(new PlacingSteps(parts), new NewOrders(parts.clock)).place(
     { id: 'alice', role: 'buyer' },
     'alice',
-    { key: 'k1', purchase },
+    new pb.PlaceRequest({ key: 'k1', purchase }),
     tariff as unknown as Tariff,
     operationCall(parts.clock, {}),
   );

@@ -45,7 +45,7 @@ export class Placing {
   async place(
     caller: Caller,
     buyer: string,
-    request: pb.PlaceRequest.$Properties,
+    request: pb.PlaceRequest,
     tariff: Tariff,
     call: OperationCall,
   ): Promise<Order> {

@@ -40,11 +40,11 @@ export interface TicketReturn {
 const REASON_LENGTH_MAX = 200;
 
 /** @throws RailkvError INVALID_REQUEST */
-export function checkRefundInFull(request: pb.RefundInFullRequest.$Properties): void {
+export function checkRefundInFull(request: pb.RefundInFullRequest): void {
   const { reason } = request;
   const invalid = (field: string, message: string): RailkvError =>
     new RailkvError('INVALID_REQUEST', `nothing was refunded: ${message}`, { metadata: { field } });
-  if (!reason?.trim() || reason.length > REASON_LENGTH_MAX)
+  if (!reason.trim() || reason.length > REASON_LENGTH_MAX)
     throw invalid('reason', `give a reason of 1 to ${REASON_LENGTH_MAX} characters for the audit record`);
   checkPassengerSelection(request);
 }

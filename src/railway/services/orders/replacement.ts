@@ -52,7 +52,7 @@ export const isUnchanged = (
   order.tickets.every(({ passengerId, kind = '', coach, seat }, at) => {
     const wanted = passengers[at];
     const hasSeat = wanted?.seat ? wanted.seat === `${coach}-${seat}` : !wanted?.preference;
-    return wanted?.passengerId === passengerId && (wanted.kind ?? '') === kind && hasSeat;
+    return wanted?.passengerId === passengerId && wanted.kind === kind && hasSeat;
   });
 
 /** How many seats the request needs beyond those of the order. These must not pass the buyers on a room's waitlist. */

@@ -119,12 +119,12 @@ const planOf = ({
  */
 export function allowsPurchase(
   { stops, classes }: Plan,
-  wanted: pb.Purchase.$Properties,
+  wanted: pb.Purchase,
   nowMs: number,
   rules: Rules,
 ): boolean {
-  const [from, to] = [stops[wanted.fromStop ?? 0], stops[wanted.toStop ?? 0]];
-  if (from === undefined || to === undefined || !classes.includes(wanted.class ?? '')) return false;
+  const [from, to] = [stops[wanted.fromStop], stops[wanted.toStop]];
+  if (from === undefined || to === undefined || !classes.includes(wanted.class)) return false;
   if ((wanted.fromStation || from.station) !== from.station) return false;
   if ((wanted.toStation || to.station) !== to.station) return false;
   const longestMs = Math.min(wanted.holdMs || Infinity, Math.max(...rules.timeToPay.map(({ time }) => time)));

@@ -47,15 +47,15 @@ export class SavedPassengers {
    */
   async update(
     buyer: string,
-    { save, removeIds }: pb.UpdatePassengersRequest.$Properties,
+    { save, removeIds }: pb.UpdatePassengersRequest,
     call: CallOptions,
   ): Promise<readonly SavedPassenger[]> {
-    checkCount(save?.length ?? 0);
-    const added = await Promise.all((save ?? []).map((each) => this.#identified(each, call)));
+    checkCount(save.length);
+    const added = await Promise.all(save.map((each) => this.#identified(each, call)));
     let after: readonly SavedPassenger[] = [];
     const apply = (stored: Uint8Array | undefined): readonly SavedPassenger[] | undefined => {
       const before = decodeSavedPassengers(stored);
-      const kept = before.filter(({ id }) => !removeIds?.includes(id));
+      const kept = before.filter(({ id }) => !removeIds.includes(id));
       after = [...new Map([...kept, ...added].map((each) => [each.id, each])).values()];
       checkCount(after.length);
       return JSON.stringify(after) === JSON.stringify(before) ? undefined : after;
@@ -66,13 +66,13 @@ export class SavedPassengers {
   }
 
   async #identified(
-    { passengerId, document, label, kind }: pb.SavedPassenger.$Properties,
+    { passengerId, document, label, kind }: pb.SavedPassenger,
     call: CallOptions,
   ): Promise<SavedPassenger> {
     if (!label || !isLabel(label)) throw invalid('label', `the label is invalid: use ${LABEL_SHAPE}`);
     if (kind && !PASSENGER_KIND.test(kind))
       throw invalid('kind', `the kind of passenger is invalid: use ${PASSENGER_KIND_SHAPE}`);
-    if (document ? passengerId : !ID_SHAPE.test(passengerId ?? ''))
+    if (document ? passengerId : !ID_SHAPE.test(passengerId))
       throw invalid('id', 'a saved passenger needs either a document number or an id of 1 to 64 characters');
     const [id] = document ? await this.ids.of([document], call) : [passengerId];
     return { id: id ?? '', label: label.trim(), ...(kind && { kind }) };

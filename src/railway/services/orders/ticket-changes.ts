@@ -7,7 +7,7 @@
 import { formatAmount } from '../../../client/currency.js';
 import type { CallOptions, ChangeQuote, Order } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
 import { formatOrderReference } from '../../../rules/orders/order-reference.js';
@@ -34,7 +34,7 @@ import { refuseChecked, termsOf } from './refunds.js';
 import { isUnchanged } from './replacement.js';
 import type { Tariff } from './tariff.js';
 
-type Change = pb.ChangePurchase.$Properties;
+type Change = pb.ChangePurchase;
 
 interface PricedChange {
   readonly reader: BookingReader;
@@ -52,7 +52,13 @@ export class TicketChanges {
 
   /** @throws RailkvError ALREADY_CHANGED, ALREADY_CHECKED, BAD_CONNECTION, NO_FARE, or any error of `quoteRefund`. */
   async quote(buyer: string, change: Change, tariff: Tariff, call: CallOptions): Promise<ChangeQuote> {
-    const train = await this.steps.intentOf({ key: 'quote' }, change.purchase, tariff, call, true);
+    const train = await this.steps.intentOf(
+      new pb.PlaceRequest({ key: 'quote' }),
+      change.purchase,
+      tariff,
+      call,
+      true,
+    );
     return (await this.#price(buyer, change, train, tariff, call)).quote;
   }
 
@@ -63,12 +69,12 @@ export class TicketChanges {
   async place(
     caller: Caller,
     buyer: string,
-    request: pb.PlaceRequest.$Properties,
+    request: pb.PlaceRequest,
     tariff: Tariff,
     call: OperationCall,
   ): Promise<Order> {
     const { steps } = this;
-    const change = request.change ?? {};
+    const change = request.change ?? new pb.ChangePurchase();
     const train = await steps.intentOf(request, change.purchase, tariff, call, true);
     const refusal = await this.#hold(caller, buyer, request, train, tariff, call).catch((error: unknown) => {
       if (isRefusal(error)) return error;
@@ -89,14 +95,14 @@ export class TicketChanges {
   async #hold(
     caller: Caller,
     buyer: string,
-    request: pb.PlaceRequest.$Properties,
+    request: pb.PlaceRequest,
     train: OrderIntent,
     tariff: Tariff,
     call: OperationCall,
   ): Promise<undefined> {
     const { steps } = this;
     const { payments, listed, clock, railkv } = steps.parts;
-    const change = request.change ?? {};
+    const change = request.change ?? new pb.ChangePurchase();
     await payments.checkSalesOpen();
     const booking = await this.#bookingOf(buyer, change, call);
     // The open changes are read before the old order is priced, so that a change which completes meanwhile shows in one of the two reads.
@@ -132,7 +138,7 @@ export class TicketChanges {
 
   async #bookingOf(buyer: string, change: Change, call: CallOptions): Promise<string> {
     const { railkv } = this.steps.parts;
-    const old = await railkv.tickets.order(change.reference ?? '', { ...call, buyer, read: 'linearizable' });
+    const old = await railkv.tickets.order(change.reference, { ...call, buyer, read: 'linearizable' });
     return await bookingIdOf(railkv, old, { ...call, buyer });
   }
 
@@ -164,8 +170,8 @@ export class TicketChanges {
   ): Promise<PricedChange> {
     const { railkv, clock } = this.steps.parts;
     const { rules } = tariff;
-    const old = await railkv.tickets.order(change.reference ?? '', { ...call, buyer, read: 'linearizable' });
-    const passengers = changeable(old, change.passengerIds ?? []);
+    const old = await railkv.tickets.order(change.reference, { ...call, buyer, read: 'linearizable' });
+    const passengers = changeable(old, change.passengerIds);
     if (rules.freeNeedsPaying) checkPayingPassengerStays(old, passengers);
     const intent = withPassengers(train, old, passengers, change);
     checkDiffers(old, intent);
@@ -246,16 +252,19 @@ function withPassengers(
   ids: readonly string[],
   { seats }: Change,
 ): OrderIntent {
-  if (seats?.length && seats.length !== ids.length)
+  if (seats.length && seats.length !== ids.length)
     throw invalid(
       'seats',
       `the change has ${ids.length} passengers and ${seats.length} seats: name one seat for each, or none`,
     );
-  const passengers = ids.map((passengerId, at) => ({
-    passengerId,
-    kind: tickets.find((ticket) => ticket.passengerId === passengerId)?.kind ?? '',
-    seat: seats?.[at] ?? '',
-  }));
+  const passengers = ids.map(
+    (passengerId, at) =>
+      new pb.Passenger({
+        passengerId,
+        kind: tickets.find((ticket) => ticket.passengerId === passengerId)?.kind ?? '',
+        seat: seats[at] ?? '',
+      }),
+  );
   return { ...train, passengers };
 }
 
@@ -272,7 +281,7 @@ function checkDiffers(old: Order, intent: OrderIntent): void {
 }
 
 function checkQuoted({ toPay, back, currency }: ChangeQuote, change: Change): void {
-  if (toPay === (change.toPay ?? 0) && back === (change.back ?? 0)) return;
+  if (toPay === change.toPay && back === change.back) return;
   throw new RailkvError(
     'PRICE_CHANGED',
     `the change now costs ${formatAmount(toPay, currency)} and refunds ${formatAmount(back, currency)}: nothing was changed`,
@@ -281,7 +290,7 @@ function checkQuoted({ toPay, back, currency }: ChangeQuote, change: Change): vo
 }
 
 function isSameChange(order: Order, change: Change, train: OrderIntent): boolean {
-  const ids = change.passengerIds?.length
+  const ids = change.passengerIds.length
     ? change.passengerIds
     : order.tickets.map(({ passengerId }) => passengerId);
   return (

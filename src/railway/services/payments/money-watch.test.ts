@@ -3,6 +3,7 @@ import type { Order } from '../../../client/index.js';
 import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
 import { DifferenceBook } from './difference-book.js';
@@ -47,7 +48,9 @@ it('a chargeback is a fault until an operator closes it, and a new difference of
   shop.report({ isDisputed: true });
   await runFor(2 * MINUTE_MS);
   expect(await shop.faults()).toEqual(['chargeback']);
-  await expect(shop.service.closeDifference(OPERATOR, { payment })).rejects.toThrow('give a note');
+  await expect(
+    shop.service.closeDifference(OPERATOR, new pb.CloseDifferenceRequest({ payment })),
+  ).rejects.toThrow('give a note');
   for (const _ of ['close', 'retry'])
     await shop.service.closeDifference(OPERATOR, { payment, note: 'written off' });
   expect([await shop.reconcile(), await shop.faults()]).toEqual([[], []]);
@@ -85,14 +88,20 @@ it('a lost payment that an operator has closed is not refunded', async () => {
 
 it('a failed refund that an operator has closed keeps its state, and cannot be retried', async () => {
   const payment = await shop.pay(order, 'unreturnable');
-  const asked = { reference: order.reference, buyer: 'alice', note: 'paid by bank transfer' };
+  const asked = new pb.CloseRefundsRequest({
+    reference: order.reference,
+    buyer: 'alice',
+    note: 'paid by bank transfer',
+  });
   await shop.refund(order, 200);
   await expect(shop.service.closeRefunds(OPERATOR, asked)).rejects.toThrow('no failed refund');
   await shop.bank.bank.forward(4 * DAY_MS);
   await shop.reconcile();
   const closed = await shop.service.closeRefunds(OPERATOR, asked);
   expect(closed.order?.money?.debts).toMatchObject([{ state: 'failed', note: asked.note }]);
-  await expect(shop.service.payBackAgain(OPERATOR, asked)).rejects.toThrow('no failed refund');
+  await expect(shop.service.payBackAgain(OPERATOR, new pb.GetPlacedRequest(asked))).rejects.toThrow(
+    'no failed refund',
+  );
   expect([await shop.reconcile(), await shop.returned(payment)]).toEqual([[], 0]);
 });
 

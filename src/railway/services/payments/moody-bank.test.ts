@@ -3,6 +3,7 @@ import type { Order } from '../../../client/index.js';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
+import { pb } from '../../../proto/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import type { HttpSend } from '../http-exchange.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
@@ -62,9 +63,11 @@ it.each([1, 2])(
     });
 
     const travel = async ({ reference }: Order, at: number): Promise<void> => {
-      const { payment = '' } = await until(() => service.begin(ALICE, { reference }));
+      const { payment = '' } = await until(() =>
+        service.begin(ALICE, new pb.GetPlacedRequest({ reference })),
+      );
       const look = async (): Promise<Order> => {
-        await until(() => service.look(ALICE, { reference }));
+        await until(() => service.look(ALICE, new pb.GetPlacedRequest({ reference })));
         return orders.tickets.order(reference);
       };
       for (let cards = 0; cards < 4 && (await look()).state === 'held'; cards += 1) {
@@ -78,7 +81,7 @@ it.each([1, 2])(
         await until(() => service.payments.settle({ order, buyer: 'alice' }));
     };
     const reconcile = async (): Promise<void> => {
-      for await (const _ of service.reconcile(OPERATOR, {}));
+      for await (const _ of service.reconcile(OPERATOR, new pb.ReconcileRequest()));
     };
 
     await finish(Promise.all(Array.from({ length: 40 }, (_, at) => travel(orders.place(`o${at}`), at))));
@@ -88,7 +91,11 @@ it.each([1, 2])(
       await finish(until(reconcile).then(settle));
       for (const { reference, money } of orders.all())
         if (money?.debts.some(({ state }) => state === 'failed'))
-          await finish(service.payBackAgain(OPERATOR, { reference, buyer: 'alice' }).catch(() => undefined));
+          await finish(
+            service
+              .payBackAgain(OPERATOR, new pb.GetPlacedRequest({ reference, buyer: 'alice' }))
+              .catch(() => undefined),
+          );
     }
 
     const payments: ProviderPayment[] = [];

@@ -59,7 +59,7 @@ export function checkNote(text: string | null | undefined, field: string): strin
   );
 }
 
-function byPayment(shares: readonly pb.ArchivedShare.$Properties[]): Map<string, ArchivedShare[]> {
+function byPayment(shares: readonly pb.ArchivedShare[]): Map<string, ArchivedShare[]> {
   return Map.groupBy(
     shares.map((each) => new pb.ArchivedShare(each)),
     ({ payment }) => payment,
@@ -69,9 +69,7 @@ function byPayment(shares: readonly pb.ArchivedShare.$Properties[]): Map<string,
 export class OperatorCalls {
   constructor(private readonly parts: OperatorParts) {}
 
-  async *reconcile(
-    request: pb.ReconcileRequest.$Properties,
-  ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
+  async *reconcile(request: pb.ReconcileRequest): AsyncGenerator<pb.ReconcileProgress.$Properties> {
     const { payments, reconciliations, recoveries, takeover, watch } = this.parts;
     const { onlyLook, formerGone, archiveChecked, archivedRuns } = request;
     const unreconciled = await takeover.unreconciled();
@@ -80,17 +78,17 @@ export class OperatorCalls {
     const isRecovered = recovered !== undefined && (await recoveries?.needsSearch(recovered)) === true;
     const lostPeriod = await takeover.lostPeriod(recovered?.losses);
     const options = {
-      sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, await this.#unsettledSinceMs(lostPeriod))),
+      sinceMs: Math.max(0, Math.min(request.sinceMs, await this.#unsettledSinceMs(lostPeriod))),
       recovered: recovered?.losses,
       repairScope: onlyLook ? 'nothing' : 'all',
       archivedRuns: archiveChecked ? new Set(archivedRuns) : undefined,
-      archivedShares: byPayment(request.archivedShares ?? []),
+      archivedShares: byPayment(request.archivedShares),
     } as const;
     let compared = 0;
     let isComplete = !onlyLook;
     let needsArchive = false;
     try {
-      if (!onlyLook) await takeover.confirmGone(payments.providers, formerGone ?? '');
+      if (!onlyLook) await takeover.confirmGone(payments.providers, formerGone);
       if (!onlyLook && !archiveChecked && unreconciled) takeover.checkNothingArchived(unreconciled);
       // Orphans come first, because the refund of a lost transfer would otherwise be taken for a refund of the old tickets.
       const first = await repairOrphans(
@@ -176,9 +174,7 @@ export class OperatorCalls {
     return isUnsettled ? lostPeriod.sinceMs : lostPeriod.recoverySinceMs;
   }
 
-  async listDifferences({
-    limit,
-  }: pb.ListDifferencesRequest.$Properties): Promise<pb.ListDifferencesResponse.$Properties> {
+  async listDifferences({ limit }: pb.ListDifferencesRequest): Promise<pb.ListDifferencesResponse> {
     const most = limit || LISTED;
     if (most > LISTED_MAX)
       throw new RailkvError(
@@ -206,10 +202,10 @@ export class OperatorCalls {
   }
 
   /** A repeat with the same note changes nothing. */
-  async closeDifference(caller: Caller, request: pb.CloseDifferenceRequest.$Properties): Promise<void> {
+  async closeDifference(caller: Caller, request: pb.CloseDifferenceRequest): Promise<void> {
     const { book, watch, clock } = this.parts;
     const note = checkNote(request.note, 'note');
-    const payment = request.payment ?? '';
+    const payment = request.payment;
     const open = await book.open.get(payment);
     if (open !== undefined)
       await book.close(payment, { what: open.what, note, by: caller.id, atMs: clock.wallMs() });
@@ -221,9 +217,7 @@ export class OperatorCalls {
     await watch.refresh();
   }
 
-  async resumeSales({
-    reason,
-  }: pb.ResumeSalesRequest.$Properties): Promise<pb.ResumeSalesResponse.$Properties> {
+  async resumeSales({ reason }: pb.ResumeSalesRequest): Promise<pb.ResumeSalesResponse> {
     const note = checkNote(reason, 'reason');
     const wasStopped = (await this.parts.afterRestore?.liftSalesStop(note)) === true;
     const isRestored = (await this.parts.takeover.resumeSales()) || wasStopped;

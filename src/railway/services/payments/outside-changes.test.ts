@@ -1,6 +1,8 @@
 /** Tests what happens outside railkv to a payment: refunds by staff at the provider, chargebacks, and transfers by hand. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Order } from '../../../client/index.js';
+import { pb } from '../../../proto/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { ALICE, OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 
@@ -126,7 +128,7 @@ describe('a chargeback', () => {
 it('a link of a lost order that is paid after the reconciliation is reported, and then refunded', async () => {
   const restore = shop.save();
   const { reference } = shop.orders.place('lost', [200]);
-  const payment = (await shop.service.begin(ALICE, { reference })).payment ?? '';
+  const payment = (await shop.service.begin(ALICE, new pb.GetPlacedRequest({ reference }))).payment ?? '';
   await restore('second');
   await shop.reconcile(NO_ARCHIVE);
   await shop.bank.pay(payment);

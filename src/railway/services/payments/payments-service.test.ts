@@ -3,7 +3,7 @@ import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
 import type { Webhook } from '../services.js';
@@ -50,7 +50,8 @@ function serviceOf(own: string, formerly: readonly string[] = []): ProviderPayme
   });
 }
 
-const begin = async (): Promise<string> => (await service.begin(ALICE, { reference })).payment ?? '';
+const begin = async (): Promise<string> =>
+  (await service.begin(ALICE, new pb.GetPlacedRequest({ reference }))).payment ?? '';
 const order = () => orders.tickets.order(reference);
 
 async function paid(card = 'good'): Promise<string> {
@@ -72,7 +73,7 @@ async function reconciled(
   request: pb.ReconcileRequest.$Properties = {},
 ): Promise<pb.Difference.$Properties[]> {
   const found: pb.Difference.$Properties[] = [];
-  for await (const { differences } of service.reconcile(OPERATOR, request))
+  for await (const { differences } of service.reconcile(OPERATOR, new pb.ReconcileRequest(request)))
     found.push(...(differences ?? []));
   return found;
 }
@@ -114,35 +115,43 @@ describe('a payment', () => {
     const ofAlice = await paid();
     orders = new OrdersInMemory(clock); // an order is found by its buyer and its reference
     const ofBob = orders.place('o1');
-    const { payment, state } = await serviceOf('main').begin(BOB, { reference: ofBob.reference });
+    const { payment, state } = await serviceOf('main').begin(
+      BOB,
+      new pb.GetPlacedRequest({ reference: ofBob.reference }),
+    );
     expect([payment === ofAlice, state]).toEqual([false, 'open']);
   });
 
   it('is not made for an order that has ended, nor for a buyer who acts for another', async () => {
     orders.cancel(reference);
     await expect(begin()).rejects.toMatchObject({ reason: 'ALREADY_CANCELLED' });
-    await expect(service.begin(ALICE, { reference, buyer: 'bob' })).rejects.toMatchObject({
+    await expect(
+      service.begin(ALICE, new pb.GetPlacedRequest({ reference, buyer: 'bob' })),
+    ).rejects.toMatchObject({
       reason: 'PERMISSION_DENIED',
     });
   });
 
   it('is fetched from the provider when the order is read', async () => {
     await paid('lost');
-    expect(await service.look(ALICE, { reference })).toMatchObject({ order: { state: 'sold' }, payByMs: 0 });
+    expect(await service.look(ALICE, new pb.GetPlacedRequest({ reference }))).toMatchObject({
+      order: { state: 'sold' },
+      payByMs: 0,
+    });
   });
 
   it('that is declined leaves the order as it is, and another card pays it', async () => {
     const payment = await paid('declined');
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     expect(await order()).toMatchObject({ state: 'held', money: { state: 'open' } });
     await bank.pay(payment);
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     expect((await order()).state).toBe('sold');
   });
 
   it.each(['short', 'foreign'])('with the card %s is owed back, and no ticket is sold', async (card) => {
     await paid(card);
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     await settled();
     expect(await order()).toMatchObject({ state: 'expired', money: { debts: [{ state: 'back' }] } });
     await bankAndOrdersAgree();
@@ -174,7 +183,7 @@ describe('a payment', () => {
 describe('a refund', () => {
   it('is made once, though the provider has forgotten its key when it is tried again', async () => {
     await paid();
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     const owed = orders.refund(reference, 5_000);
     await service.payments.settle({ order: owed, buyer: 'alice' });
     await bank.bank.forward(2 * KEY_LIFE_MS);
@@ -184,13 +193,13 @@ describe('a refund', () => {
 
   it('that failed is not retried automatically, but once by an operator', async () => {
     const payment = await paid('unreturnable');
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     orders.refund(reference);
     await settled();
     await bank.bank.forward(4 * 1_440 * MINUTE_MS);
     await service.takeWebhook(webhookOf(payment));
     expect(orders.owed()).toEqual([]);
-    const again = { reference, buyer: 'alice' };
+    const again = new pb.GetPlacedRequest({ reference, buyer: 'alice' });
     const answer = await service.payBackAgain(OPERATOR, again);
     expect(answer.order?.money?.debts).toMatchObject([{ state: 'back' }]);
     await expect(service.payBackAgain(OPERATOR, again)).rejects.toThrow('no failed refund');
@@ -269,7 +278,7 @@ describe('a webhook', () => {
 describe('a restored copy of a cluster, which has another id', () => {
   it('moves no money for restored orders until the former cluster is configured', async () => {
     const payment = await paid();
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     orders.refund(reference);
     const copy = serviceOf('copy');
     await copy.takeWebhook(webhookOf(payment));
@@ -285,7 +294,9 @@ describe('a restored copy of a cluster, which has another id', () => {
   it('does not return the payment of the original cluster for an order that both have', async () => {
     const of = { cluster: 'main', reference, buyer: 'alice' };
     await bank.provider.create(termsOf(of), keyOfOrder(of));
-    await expect(serviceOf('copy').begin(ALICE, { reference })).rejects.toMatchObject({
+    await expect(
+      serviceOf('copy').begin(ALICE, new pb.GetPlacedRequest({ reference })),
+    ).rejects.toMatchObject({
       reason: 'WRONG_CLUSTER',
     });
   });
@@ -294,7 +305,7 @@ describe('a restored copy of a cluster, which has another id', () => {
 describe('reconciliation', () => {
   it('finds a card that was charged twice, and repairs that except in a dry run', async () => {
     await paid('twice');
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     expect(await reconciled({ onlyLook: true })).toMatchObject([{ reference, mended: false }]);
     expect(await reconciled()).toMatchObject([{ reference, mended: true }]);
     await settled();
@@ -306,7 +317,8 @@ describe('reconciliation', () => {
   const archive = (): void => {
     orders.tickets.order = () => Promise.reject(new RailkvError('RUN_RETIRED', 'archived'));
   };
-  const listed = async () => (await service.listDifferences(OPERATOR, {})).differences ?? [];
+  const listed = async () =>
+    (await service.listDifferences(OPERATOR, new pb.ListDifferencesRequest())).differences ?? [];
   async function closeAll(): Promise<void> {
     for (const { payment = '' } of await listed())
       await service.closeDifference(OPERATOR, { payment, note: 'done' });
@@ -390,7 +402,7 @@ describe('reconciliation', () => {
   it('reports an order that cannot be compared, and continues', async () => {
     await paid('twice');
     const other = orders.place('o2').reference;
-    const { payment } = await service.begin(ALICE, { reference: other });
+    const { payment } = await service.begin(ALICE, new pb.GetPlacedRequest({ reference: other }));
     await bank.pay(payment ?? '');
     const { order: find } = orders.tickets;
     const away = new RailkvError('NO_LEADER', 'its group has no leader');
@@ -426,7 +438,7 @@ describe('reconciliation', () => {
 
   it('only reports a refund that was made at the provider and is unknown to the order', async () => {
     const payment = await paid();
-    await service.look(ALICE, { reference });
+    await service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     await bank.provider.refund(payment, 100, 'by hand');
     expect(await reconciled()).toMatchObject([
       { reference, payment, what: expect.stringContaining('the order has no such refund'), mended: false },

@@ -173,8 +173,8 @@ export class ProviderPayments
 
   async begin(
     caller: Caller,
-    { reference, buyer, returnUrl, onPhone, language }: pb.GetPlacedRequest.$Properties,
-  ): Promise<pb.PaymentWay.$Properties> {
+    { reference, buyer, returnUrl, onPhone, language }: pb.GetPlacedRequest,
+  ): Promise<pb.PaymentWay> {
     const owner = actingFor(caller, buyer).caller;
     const page = {
       returnUrl: checkReturnUrl(caller, returnUrl),
@@ -182,20 +182,15 @@ export class ProviderPayments
       ...(language && { language }),
     };
     const nowMs = this.parts.env.clock.wallMs();
-    const order = this.newOrders.take(reference ?? '', owner);
+    const order = this.newOrders.take(reference, owner);
     const begun = order
       ? this.payments.beginNew(order, owner, nowMs, page)
-      : this.payments.begin(reference ?? '', owner, nowMs, page);
+      : this.payments.begin(reference, owner, nowMs, page);
     return wayOf(await this.monitor.watch(begun));
   }
 
-  async look(
-    caller: Caller,
-    { reference, buyer }: pb.GetPlacedRequest.$Properties,
-  ): Promise<pb.PlacedOrder.$Properties> {
-    return placedOrder(
-      await this.payments.look(reference ?? '', actingFor(caller, buyer).caller, this.#mayFetch),
-    );
+  async look(caller: Caller, { reference, buyer }: pb.GetPlacedRequest): Promise<pb.PlacedOrder.$Properties> {
+    return placedOrder(await this.payments.look(reference, actingFor(caller, buyer).caller, this.#mayFetch));
   }
 
   /** A buyer returns from the provider's page at about the same time as the webhook arrives, so they share one `Paid` command. */
@@ -211,49 +206,38 @@ export class ProviderPayments
 
   async payBackAgain(
     caller: Caller,
-    { reference, buyer, notPaid }: pb.GetPlacedRequest.$Properties,
+    { reference, buyer, notPaid }: pb.GetPlacedRequest,
   ): Promise<pb.PlacedOrder.$Properties> {
     const owner = actingFor(caller, buyer).caller;
     const lostUntilMs = notPaid ? undefined : await this.#takeover.lostUntilMs();
-    return placedOrder(await this.payments.refunds.payBackAgain(reference ?? '', owner, lostUntilMs));
+    return placedOrder(await this.payments.refunds.payBackAgain(reference, owner, lostUntilMs));
   }
 
   async closeRefunds(
     caller: Caller,
-    { reference, buyer, note }: pb.CloseRefundsRequest.$Properties,
+    { reference, buyer, note }: pb.CloseRefundsRequest,
   ): Promise<pb.PlacedOrder.$Properties> {
     const owner = actingFor(caller, buyer).caller;
-    return placedOrder(
-      await this.payments.refunds.closeRefunds(reference ?? '', owner, checkNote(note, 'note')),
-    );
+    return placedOrder(await this.payments.refunds.closeRefunds(reference, owner, checkNote(note, 'note')));
   }
 
-  reconcile(
-    _caller: Caller,
-    request: pb.ReconcileRequest.$Properties,
-  ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
+  reconcile(_caller: Caller, request: pb.ReconcileRequest): AsyncGenerator<pb.ReconcileProgress.$Properties> {
     return this.#operator.reconcile(request);
   }
 
-  listDifferences(
-    _caller: Caller,
-    request: pb.ListDifferencesRequest.$Properties,
-  ): Promise<pb.ListDifferencesResponse.$Properties> {
+  listDifferences(_caller: Caller, request: pb.ListDifferencesRequest): Promise<pb.ListDifferencesResponse> {
     return this.#operator.listDifferences(request);
   }
 
   async closeDifference(
     caller: Caller,
-    request: pb.CloseDifferenceRequest.$Properties,
-  ): Promise<pb.CloseDifferenceResponse.$Properties> {
+    request: pb.CloseDifferenceRequest,
+  ): Promise<pb.CloseDifferenceResponse> {
     await this.#operator.closeDifference(caller, request);
     return {};
   }
 
-  resumeSales(
-    _caller: Caller,
-    request: pb.ResumeSalesRequest.$Properties,
-  ): Promise<pb.ResumeSalesResponse.$Properties> {
+  resumeSales(_caller: Caller, request: pb.ResumeSalesRequest): Promise<pb.ResumeSalesResponse> {
     return this.#operator.resumeSales(request);
   }
 
@@ -401,7 +385,7 @@ async function existing(provider: PaymentProvider, id: string): Promise<Provider
   return payment;
 }
 
-const wayOf = ({ id, url, amount, currency, state }: ProviderPayment): pb.PaymentWay.$Properties => ({
+const wayOf = ({ id, url, amount, currency, state }: ProviderPayment): pb.PaymentWay => ({
   payment: id,
   url,
   amount,

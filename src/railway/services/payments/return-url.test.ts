@@ -1,5 +1,7 @@
 /** Tests the return address of a payment with every provider. */
+
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { checkReturnUrl } from './return-url.js';
 import { RIGS, type Rig } from './testing/fakes/provider-rigs.js';
@@ -22,7 +24,8 @@ describe.each(RIGS)('the return address at %s', (name, open) => {
   });
   afterEach(() => rig.close());
 
-  const begin = (returnUrl: string) => scene.service.begin(SELLER, { reference, buyer: 'alice', returnUrl });
+  const begin = (returnUrl: string) =>
+    scene.service.begin(SELLER, new pb.GetPlacedRequest({ reference, buyer: 'alice', returnUrl }));
   const returnedTo = async ({ url }: { url?: string | null }): Promise<string | undefined> =>
     (await rig.pay({ url: url ?? '' })).headers['location'];
 

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Order } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { CLOSING_MS, PAY_MS } from './testing/orders-in-memory.js';
 import { ALICE, OPERATOR, RestorableShop } from './testing/restorable-shop.js';
@@ -28,7 +29,8 @@ async function saveLate(): Promise<(own: string) => Promise<void>> {
   return shop.save();
 }
 
-const unnotified = async () => (await shop.service.listDifferences(OPERATOR, {})).unnotified;
+const unnotified = async () =>
+  (await shop.service.listDifferences(OPERATOR, new pb.ListDifferencesRequest())).unnotified;
 
 describe('an order that a restore lost', () => {
   it('is listed by a dry run, and then refunded once, with a notice for its buyer', async () => {
@@ -141,7 +143,7 @@ describe('an order that a restore lost', () => {
 
   it('is not refunded through its expired hold from the snapshot if its run is archived', async () => {
     const order = shop.orders.place('travelled', [200]);
-    await shop.service.begin(ALICE, { reference: order.reference });
+    await shop.service.begin(ALICE, new pb.GetPlacedRequest({ reference: order.reference }));
     const restore = shop.save();
     const payment = await shop.pay(order);
     await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
@@ -156,7 +158,7 @@ describe('an order that a restore lost', () => {
 
   it('is refunded in one pass if the store deletes its ended hold while the payment is being recorded', async () => {
     const order = shop.orders.place('ended', [200]);
-    await shop.service.begin(ALICE, { reference: order.reference });
+    await shop.service.begin(ALICE, new pb.GetPlacedRequest({ reference: order.reference }));
     const restore = shop.save();
     const payment = await shop.pay(order);
     await restore('second');
@@ -209,7 +211,9 @@ describe('an order that a restore lost', () => {
       await shop.reconcile(NO_ARCHIVE);
       const order = shop.orders.place('o1', [200]);
       expect(await shop.reconcile(NO_ARCHIVE)).toEqual([]);
-      expect(await shop.service.begin(ALICE, { reference: order.reference })).toMatchObject({
+      expect(
+        await shop.service.begin(ALICE, new pb.GetPlacedRequest({ reference: order.reference })),
+      ).toMatchObject({
         state: 'open',
       });
       expect(await shop.pay(order)).not.toBe(lost.payment);
@@ -264,12 +268,12 @@ describe('a refund that a restore lost', () => {
 
   it.each([100, 300])('of %i keeps the payment from buying the tickets of a restored hold', async (owed) => {
     const order = shop.orders.place('o1', [200, 100]);
-    await shop.service.begin(ALICE, { reference: order.reference });
+    await shop.service.begin(ALICE, new pb.GetPlacedRequest({ reference: order.reference }));
     const restore = shop.save();
     const payment = await shop.pay(order);
     await shop.refund(order, owed, ['P1']);
     await restore('second');
-    await shop.service.look(ALICE, { reference: order.reference });
+    await shop.service.look(ALICE, new pb.GetPlacedRequest({ reference: order.reference }));
     await shop.reconcile();
     await shop.settle();
     expect([await shop.ticketStates(order), await shop.returned(payment)]).toEqual([
@@ -281,7 +285,7 @@ describe('a refund that a restore lost', () => {
 
   it('is reconciled in one pass although the restored hold ends just before it is cancelled', async () => {
     const order = shop.orders.place('o1', [200, 100]);
-    await shop.service.begin(ALICE, { reference: order.reference });
+    await shop.service.begin(ALICE, new pb.GetPlacedRequest({ reference: order.reference }));
     const restore = shop.save();
     const payment = await shop.pay(order);
     await shop.refund(order, 100, ['P1']);
@@ -317,9 +321,11 @@ describe('a failed refund', () => {
       await restore('second');
       await shop.reconcile(NO_ARCHIVE);
       const refund = vi.spyOn(shop.bank.provider, 'refund');
-      await expect(shop.service.payBackAgain(OPERATOR, asked)).rejects.toThrow('--not-paid');
+      await expect(shop.service.payBackAgain(OPERATOR, new pb.GetPlacedRequest(asked))).rejects.toThrow(
+        '--not-paid',
+      );
       expect(refund).not.toHaveBeenCalled();
-      await shop.service.payBackAgain(OPERATOR, { ...asked, notPaid: true });
+      await shop.service.payBackAgain(OPERATOR, new pb.GetPlacedRequest({ ...asked, notPaid: true }));
       expect(refund).toHaveBeenCalledExactlyOnceWith(payment, 200, expect.any(String));
     },
   );
@@ -331,7 +337,7 @@ describe('a failed refund', () => {
     const { asked } = await failed('later');
     await shop.reconcile();
     const refund = vi.spyOn(shop.bank.provider, 'refund');
-    await shop.service.payBackAgain(OPERATOR, asked);
+    await shop.service.payBackAgain(OPERATOR, new pb.GetPlacedRequest(asked));
     expect(refund).toHaveBeenCalledOnce();
   });
 });

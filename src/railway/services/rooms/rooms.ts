@@ -100,7 +100,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
 
   async list(
     { role }: Caller,
-    { fresh, overloaded }: pb.ListRoomsRequest.$Properties,
+    { fresh, overloaded }: pb.ListRoomsRequest,
   ): Promise<pb.ListRoomsResponse.$Properties> {
     if (overloaded && (role === 'shop' || role === 'operator')) this.#load.gatewayOverloaded();
     if (fresh || this.#known.revision === 0) await this.refresh();
@@ -110,12 +110,9 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
     return { rooms: queues.map(({ view }) => view) };
   }
 
-  async join(
-    caller: Caller,
-    request: pb.JoinRoomRequest.$Properties,
-  ): Promise<pb.JoinRoomResponse.$Properties> {
+  async join(caller: Caller, request: pb.JoinRoomRequest): Promise<pb.JoinRoomResponse.$Properties> {
     const buyer = actingFor(caller, request.buyer).caller;
-    const id = (request.room ?? '').slice(0, 64);
+    const id = request.room.slice(0, 64);
     const find = (): RoomQueue | undefined => this.#current().find(({ settings }) => settings.id === id);
     if (this.#isStale || find() === undefined) await this.refresh();
     const queue = find();
@@ -146,14 +143,14 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
     caller: Caller,
     buyer: string,
     { departureDay, ...wanted }: WantedSeats & DatedRun,
-    { pass, passes }: Pick<pb.PlaceRequest.$Properties, 'pass' | 'passes'>,
+    { pass, passes }: Pick<pb.PlaceRequest, 'pass' | 'passes'>,
   ): Promise<Turn | undefined> {
     if (this.#isStale) await this.refresh();
     const queue = this.#queueOf({ run: wanted.run, departureDay });
     if (queue === undefined) return undefined;
     checkSeller(caller, queue.settings);
     const { id } = queue.settings;
-    const shown = passes?.find(({ room }) => room === id)?.pass ?? pass ?? '';
+    const shown = passes.find(({ room }) => room === id)?.pass ?? pass ?? '';
     const { place, claimKey } = await queue.admit(buyer, shown);
     return new Turn(queue, this.store, { buyer, place, wanted }, claimKey);
   }

@@ -129,7 +129,11 @@ describe('the correction of an unpaid order', () => {
     ledger.hold = async (request) => {
       const order = await hold(request);
       const purchase = { run: order.run, toStop: 3, class: 'second', passengers: [{ passengerId: 'rival' }] };
-      await other.orders.place({ id: 'alice', role: 'buyer' }, { key: 'rival', purchase }, other.byMs);
+      await other.orders.place(
+        { id: 'alice', role: 'buyer' },
+        new pb.PlaceRequest({ key: 'rival', purchase }),
+        other.byMs,
+      );
       return order;
     };
     await place([{ document: 'BBBBB2' }], { replaces: id });
@@ -154,7 +158,11 @@ describe('the correction of an unpaid order', () => {
     };
     const order = ({ orders, byMs }: OrderServices, key: string, replaces = '') => {
       const purchase = { run: runOf('G1'), toStop: 3, class: 'second', passengers: [{ passengerId: key }] };
-      return orders.place({ id: 'alice', role: 'buyer' }, { key, purchase, replaces }, byMs);
+      return orders.place(
+        { id: 'alice', role: 'buyer' },
+        new pb.PlaceRequest({ key, purchase, replaces }),
+        byMs,
+      );
     };
     const first = order(services, 'first');
     await sim.cluster.run(TURN_MS_MAX);

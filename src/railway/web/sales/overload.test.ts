@@ -131,7 +131,10 @@ it('limits the orders that bypass the gateway, and still takes their payments', 
 it('refuses nothing because the bank is slow', async () => {
   const { id, order } = await place('alice');
   const link = await sim.services.finish(
-    sim.services.payments.begin({ id: 'alice', role: 'buyer' }, { reference: order.reference }),
+    sim.services.payments.begin(
+      { id: 'alice', role: 'buyer' },
+      new pb.GetPlacedRequest({ reference: order.reference }),
+    ),
   );
   vi.spyOn(sim.services.payments, 'begin').mockImplementation(() => sim.sleep(2_000).then(() => link));
   const payments = crowd(300, () => sim.sales.pay({ name: 'alice' }, id));
@@ -196,7 +199,7 @@ describe('in a waiting room', () => {
       await sim.sleep(ms);
       return (await sim.sales.rooms.get('spring')).rate;
     };
-    await rooms.list({ id: 'bob', role: 'buyer' }, { overloaded: true });
+    await rooms.list({ id: 'bob', role: 'buyer' }, new pb.ListRoomsRequest({ overloaded: true }));
     expect(await rateAfter(2_000)).toBeGreaterThan(25);
     const after = clock.after.bind(clock);
     const late: typeof after = (ms, run) => after(ms === 500 ? 800 : ms, run);

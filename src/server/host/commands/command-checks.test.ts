@@ -1,5 +1,7 @@
 /** Tests which commands and responses a node allows at the cluster level that it knows. */
+
 import { describe, expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { ENTRY_FORMAT_MAX, FLOOR_LEVEL, formatsOf } from '../../../proto/versions.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { CommandChecks } from './command-checks.js';
@@ -16,7 +18,9 @@ describe('a leader', () => {
   it('takes no command that a replica of the previous release would apply differently', () => {
     const replica = { group: 2 } as HostedReplica;
     const blocker = (checks: CommandChecks, command: object) =>
-      checks.levelBlocker(replica, command, [['a new command', ({ kvPut }) => kvPut != null]]);
+      checks.levelBlocker(replica, new pb.Command(command), [
+        ['a new command', ({ kvPut }) => kvPut != null],
+      ]);
     const held = formatsOf(FLOOR_LEVEL).entry;
     expect(blocker(writing(held), { kvPut: {} })).toMatchObject({ reason: 'VERSION_TOO_OLD' });
     expect(blocker(writing(held, false), { kvPut: {} })).toMatchObject({ reason: 'NO_LEADER' });

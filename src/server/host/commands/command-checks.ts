@@ -5,7 +5,7 @@
 
 import { mayAdmitToRoom } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
@@ -29,7 +29,7 @@ import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js'
 import { pausing } from './waitlist-pause.js';
 
 /** The commands and fields of ticket groups that need the newest level. */
-const NEW_FEATURES: readonly NewFeature<pb.Command.$Properties>[] = [];
+const NEW_FEATURES: readonly NewFeature<pb.Command>[] = [];
 
 export class CommandChecks {
   readonly payments: PaymentChecks;
@@ -124,7 +124,7 @@ export class CommandChecks {
   /** Rejects a command that a node of the previous release would apply differently, while the level still admits such a node. */
   levelBlocker(
     replica: HostedReplica,
-    command: pb.Command.$Properties,
+    command: pb.Command,
     features = NEW_FEATURES,
   ): RailkvError | undefined {
     const feature = features.find(([, isUsedBy]) => isUsedBy(command))?.[0];
@@ -157,8 +157,8 @@ export class CommandChecks {
     replica: RunReplica,
     notifiesAll: boolean,
     role: CallerRole,
-    routed: pb.Routed.$Properties | null | undefined,
-    command: pb.Command.$Properties,
+    routed: pb.Routed | null | undefined,
+    command: pb.Command,
   ): RailkvError | undefined {
     const { meta } = replica;
     const { purchase, confirm } = command;
@@ -202,13 +202,13 @@ export class CommandChecks {
     replica: RunReplica,
     role: CallerRole,
     admittedBy: number,
-    { run, fares }: pb.Purchase.$Properties,
+    { run, fares }: pb.Purchase,
   ): RailkvError | undefined {
     const { rooms } = this.node.view;
     if (rooms.length === 0) return undefined;
-    const isFromService = (fares ?? []).length > 0;
-    const room = roomOfRun(rooms, run ?? {}, this.node.env.clock.wallMs(), () =>
-      departureDayIn(replica, run ?? {}, isFromService),
+    const isFromService = fares.length > 0;
+    const room = roomOfRun(rooms, run ?? new pb.RunKey(), this.node.env.clock.wallMs(), () =>
+      departureDayIn(replica, run ?? new pb.RunKey(), isFromService),
     );
     if (room === undefined || (admittedBy === room.serial && mayAdmitToRoom(role))) return undefined;
     return new RailkvError(

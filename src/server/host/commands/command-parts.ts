@@ -20,7 +20,7 @@ export class CommandPart {
   /** The encoded commands, as received. Each is cleared once it has been proposed. */
   readonly commands: (Uint8Array | undefined)[] = [];
   /** The decoded and validated command if it is a purchase, otherwise undefined. */
-  readonly purchases: (pb.Command.$Properties | undefined)[] = [];
+  readonly purchases: (pb.Command | undefined)[] = [];
   /** The expiry time of each command by its sender's clock, or 0 if it never expires. */
   readonly notAfterMs: number[] = [];
   /** The caller's sequence numbers, which are echoed in the outcomes. */
@@ -32,16 +32,10 @@ export class CommandPart {
 
   constructor(readonly requester: Requester) {}
 
-  add(
-    bytes: Uint8Array,
-    command: pb.Command.$Properties,
-    sequence: number,
-    id: string,
-    maybeDone: boolean,
-  ): void {
+  add(bytes: Uint8Array, command: pb.Command, sequence: number, id: string, maybeDone: boolean): void {
     this.commands.push(bytes);
     this.purchases.push(command.purchase ? command : undefined);
-    this.notAfterMs.push(command.notAfterMs ?? 0);
+    this.notAfterMs.push(command.notAfterMs);
     this.sequences.push(sequence);
     this.ids.push(id);
     this.maybeDone.push(maybeDone);
@@ -86,7 +80,7 @@ export class Share {
    * @param stale builds the failure for a command that did not run, because a split had moved its key to another group before the
    *   entry was applied
    */
-  answer(answers: readonly pb.Answer.$Properties[], at: number, stale: () => pb.Failure.$Properties): void {
+  answer(answers: readonly pb.Answer[], at: number, stale: () => pb.Failure.$Properties): void {
     if (!this.#open) return;
     this.#open = false;
     const outcomes: pb.Outcome.$Properties[] = [];

@@ -15,11 +15,11 @@ export type RunReplica = Readonly<Replica<pb.Answer.$Properties, TicketMachine>>
  */
 export function departureDayIn(
   replica: RunReplica,
-  { line, train, date }: pb.RunKey.$Properties,
+  { line, train, date }: pb.RunKey,
   isChecked: boolean,
 ): string | undefined {
   const { runs } = replica.machine.state;
-  const bucket = runBucket(line ?? '', train ?? '', date ?? '');
+  const bucket = runBucket(line, train, date);
   const run = runs.open(bucket, 'seats');
   const plan = run?.plan;
   if (plan !== undefined) return departureDayOf(plan.dayStartMs, plan.timezone, plan.stops[0]!);

@@ -3,7 +3,7 @@ import type { pb } from '../../../proto/index.js';
 import type { Waiter } from '../replica/in-flight.js';
 import type { Share } from './command-parts.js';
 
-type Answer = pb.Answer.$Properties;
+type Answer = pb.Answer;
 
 const unknown = (why: string): pb.Failure.$Properties => ({
   reason: 'UNKNOWN',

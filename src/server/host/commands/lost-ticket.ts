@@ -9,8 +9,8 @@ import type { CallerRole } from '../../../proto/principal.js';
  */
 export function checkLostTicket(
   role: CallerRole,
-  { noPrice }: pb.Routed.$Properties,
-  { purchase, confirm }: pb.Command.$Properties,
+  { noPrice }: pb.Routed,
+  { purchase, confirm }: pb.Command,
 ): void {
   if (role !== 'operator')
     throw new RailkvError(
@@ -19,7 +19,7 @@ export function checkLostTicket(
       { metadata: { role, roles: 'operator' } },
     );
   const namesSeats = purchase?.passengers?.every(({ seat }) => seat) === true;
-  if (noPrice && (confirm || (namesSeats && !purchase?.holdMs && !purchase?.fares?.length))) return;
+  if (noPrice && (confirm || (namesSeats && !purchase.holdMs && !purchase.fares.length))) return;
   throw new RailkvError(
     'INVALID_REQUEST',
     'a lost ticket is a sale without a hold or a price that names the seat of every passenger: use tickets.enterLost',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { NO_FARES } from '../../../shard/fare-record.js';
 import { PlacementView } from '../../../shard/placement-view.js';
@@ -33,10 +33,13 @@ const asker = (role: CallerRole, soldBy = '', caller = 'c') => ({
 
 function verdictOf(
   world: World,
-  ...asked: [ReturnType<typeof asker>, boolean, pb.Command.$Properties]
+  ...[sender, noPrice, command]: [ReturnType<typeof asker>, boolean, pb.Command.$Properties]
 ): string {
   try {
-    return checksOf(world).refusal(world.hasLedger ?? false, ...asked)?.reason ?? 'allowed';
+    return (
+      checksOf(world).refusal(world.hasLedger ?? false, sender, noPrice, new pb.Command(command))?.reason ??
+      'allowed'
+    );
   } catch (error) {
     return (error as RailkvError).reason;
   }
@@ -82,7 +85,7 @@ it('a line whose fares are assumed sells nothing for free', () => {
 
 it('the refusal names the order services, and noPrice only to a role that may use it', () => {
   const refusal = (role: CallerRole) =>
-    checksOf({}).refusal(true, asker(role), false, { purchase: { run: { line: 'priced' } } });
+    checksOf({}).refusal(true, asker(role), false, new pb.Command({ purchase: { run: { line: 'priced' } } }));
   expect(refusal('buyer')?.metadata).toEqual({ services: 'a:1,b:1' });
   expect(refusal('buyer')?.message).not.toContain('noPrice');
   expect(refusal('agency')?.message).not.toContain('noPrice');

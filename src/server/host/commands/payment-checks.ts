@@ -46,12 +46,7 @@ export class PaymentChecks {
    * @param noPrice whether the caller has declared that the sale deliberately has no price
    * @throws RailkvError PERMISSION_DENIED, or NO_LEADER if the node cannot decide now
    */
-  refusal(
-    hasLedger: boolean,
-    asker: Asker,
-    noPrice: boolean,
-    command: pb.Command.$Properties,
-  ): RailkvError | undefined {
+  refusal(hasLedger: boolean, asker: Asker, noPrice: boolean, command: pb.Command): RailkvError | undefined {
     const { role, seller } = asker;
     const { purchase, confirm, refund } = command;
     const { view, agent, tookPayments } = this.node;
@@ -70,7 +65,7 @@ export class PaymentChecks {
     const mayBeConfined = refund && view.mayBePaid && agencyBehind(asker) !== undefined;
     if (mayBeConfined && agent.viewAgeMs === Number.POSITIVE_INFINITY)
       throw this.placementUnknown('determine whether the agency is trusted');
-    if (purchase ? purchase.fares?.length : !confirm) return undefined;
+    if (purchase ? purchase.fares.length : !confirm) return undefined;
 
     if (view.revision === 0) throw this.placementUnknown('determine whether tickets require payment');
     const line = (purchase?.run ?? confirm?.order?.run)?.line ?? '';

@@ -26,23 +26,24 @@ const NO_BLOCKERS = {
   payments: { confines: () => false, refusal() {} },
 };
 
-const buy = (sequence: number, maybeDone = false, notAfterMs = 1_000): pb.SequencedCommand.$Properties => ({
-  sequence,
-  routed: { maybeDone },
-  command: pb.Command.encode({
-    requestId: `order-${sequence}`,
-    notAfterMs,
-    purchase: {
-      run: RUN,
-      fromStop: 0,
-      toStop: 1,
-      fromStation: 'BJP',
-      toStation: 'SHH',
-      class: 'second',
-      passengers: [{ passengerId: 'p1' }],
-    },
-  }).finish(),
-});
+const buy = (sequence: number, maybeDone = false, notAfterMs = 1_000): pb.SequencedCommand =>
+  new pb.SequencedCommand({
+    sequence,
+    routed: { maybeDone },
+    command: pb.Command.encode({
+      requestId: `order-${sequence}`,
+      notAfterMs,
+      purchase: {
+        run: RUN,
+        fromStop: 0,
+        toStop: 1,
+        fromStation: 'BJP',
+        toStation: 'SHH',
+        class: 'second',
+        passengers: [{ passengerId: 'p1' }],
+      },
+    }).finish(),
+  });
 
 /** A leader whose run is sold out, and whose reads no follower confirms. */
 function soldOut(queuedCommandsMax: number) {
@@ -295,7 +296,7 @@ it("a full queue takes a bounded number of the services' settlements, and nothin
       caller: 'tests',
       seller: '',
       role,
-      commands,
+      commands: commands.map((each) => new pb.SequencedCommand(each)),
       deadlineMs: Infinity,
       reply: (part) => outcomes.push(...part),
     });

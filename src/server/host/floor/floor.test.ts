@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { VERSIONS } from '../../../proto/versions.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import { testEnv } from '../../../store/testing/world.js';
@@ -27,7 +28,7 @@ function nodeAt(level: number) {
   const node = { env, view, liveness, registry: { tickets: () => ({ replica }) } };
   const floor = new Floor(node as unknown as FloorNode, versions);
   const greet = (nodeId: string, version: keyof typeof RELEASES) => {
-    const hello = { nodeId, version, ...RELEASES[version] };
+    const hello = new pb.Hello({ nodeId, version, ...RELEASES[version] });
     const refusal = versions.check(hello, view) ?? versions.welcome(hello);
     if (refusal === undefined) reachable.add(nodeId);
     return refusal?.reason;

@@ -32,11 +32,11 @@ export type GroupChange =
   | { readonly kind: 'splitGroup'; readonly key: Uint8Array; readonly child: GroupId };
 
 /** @throws RailkvError ACK_QUORUM_INVALID, INVALID_REQUEST */
-export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupChange {
-  const ackQuorum = request.ackQuorum ?? 0;
+export function changeAsked(request: pb.ChangeGroupRequest): GroupChange {
+  const ackQuorum = request.ackQuorum;
   const { setAckQuorum, addReplica, removeReplica, moveReplica, transferLeader, splitGroup } = request;
   if (setAckQuorum) {
-    const wanted = setAckQuorum.ackQuorum ?? 0;
+    const wanted = setAckQuorum.ackQuorum;
     if (wanted === 0)
       throw new RailkvError(
         'ACK_QUORUM_INVALID',
@@ -46,14 +46,14 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
   }
   if (addReplica) {
     const { nodeId, learner } = addReplica;
-    return { kind: 'addReplica', node: nodeId ?? '', learner: learner ?? false, ackQuorum };
+    return { kind: 'addReplica', node: nodeId, learner, ackQuorum };
   }
-  if (removeReplica) return { kind: 'removeReplica', node: removeReplica.nodeId ?? '', ackQuorum };
+  if (removeReplica) return { kind: 'removeReplica', node: removeReplica.nodeId, ackQuorum };
   if (moveReplica) {
     const { fromNodeId, toNodeId } = moveReplica;
-    return { kind: 'moveReplica', from: fromNodeId ?? '', to: toNodeId ?? '', ackQuorum };
+    return { kind: 'moveReplica', from: fromNodeId, to: toNodeId, ackQuorum };
   }
-  if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId ?? '' };
+  if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId };
   if (splitGroup) return splitAt(splitGroup.key, splitGroup.childGroup);
   throw new RailkvError(
     'INVALID_REQUEST',
@@ -67,27 +67,27 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
  * @returns undefined if this version does not know the step, or if it names no node
  */
 export function changeOrdered(
-  step: pb.OperatorStep.$Properties,
+  step: pb.OperatorStep,
   order: Pick<pb.StepOrder.$Properties, 'confVersion' | 'requested'>,
 ): GroupChange | undefined {
   const { addLearner, catchUp, joint, transferLeader, remove, split, setAckQuorum } = step;
   const confVersion = order.confVersion ?? 0;
   const ackQuorum = joint?.ackQuorum ?? 0;
   const surplus = order.requested !== true;
-  if (addLearner) return { kind: 'addReplica', node: addLearner.nodeId ?? '', learner: true, ackQuorum };
-  if (catchUp) return { kind: 'catchUp', node: catchUp.nodeId ?? '' };
+  if (addLearner) return { kind: 'addReplica', node: addLearner.nodeId, learner: true, ackQuorum };
+  if (catchUp) return { kind: 'catchUp', node: catchUp.nodeId };
   if (joint) {
-    const to = joint.addNodeId ?? '';
-    const from = joint.removeNodeId ?? '';
+    const to = joint.addNodeId;
+    const from = joint.removeNodeId;
     if (to === '')
       return from === '' ? undefined : { kind: 'removeReplica', node: from, ackQuorum, confVersion, surplus };
     if (from === '') return { kind: 'addReplica', node: to, learner: false, ackQuorum };
     return { kind: 'moveReplica', from, to, ackQuorum };
   }
-  if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId ?? '' };
-  if (remove) return { kind: 'removeReplica', node: remove.nodeId ?? '', ackQuorum, confVersion };
+  if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId };
+  if (remove) return { kind: 'removeReplica', node: remove.nodeId, ackQuorum, confVersion };
   if (split) return splitAt(split.key, split.childGroup);
-  if (setAckQuorum) return { kind: 'setAckQuorum', ackQuorum: setAckQuorum.ackQuorum ?? 0, confVersion };
+  if (setAckQuorum) return { kind: 'setAckQuorum', ackQuorum: setAckQuorum.ackQuorum, confVersion };
   return undefined;
 }
 

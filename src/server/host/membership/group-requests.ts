@@ -12,7 +12,7 @@
  * This class keeps no state. Every poll derives the progress from the descriptor and the group's metadata, so any leader can answer.
  */
 import { isReason, RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { RequestKind } from '../../../proto/placement-names.js';
 import { leaderZoneOf } from '../../../rules/cluster/leader-zones.js';
 import { wantedOf } from '../../../shard/descriptor.js';
@@ -80,7 +80,7 @@ export class GroupRequests {
     private readonly node: NodeView,
     private readonly changes: GroupChanges,
     /** Sends a request to the leader of group 0. It may be lost. */
-    private readonly reports: { request(request: pb.GroupRequest.$Properties): void },
+    private readonly reports: { request(request: pb.GroupRequest): void },
   ) {}
 
   /**
@@ -169,7 +169,7 @@ export class GroupRequests {
     }
     if (call.dryRun) return { ...preview, done: false };
     const request: GroupRequest = {
-      ...requestFromWire({}),
+      ...requestFromWire(new pb.GroupRequest()),
       ...plan,
       id: call.id,
       group,

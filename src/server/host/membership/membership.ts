@@ -160,24 +160,24 @@ export class Membership {
   }
 
   /** Answers another node that asks whether its replicas are still members. Only the removed ones are reported. */
-  onMembershipQuery(fromNode: string, names: readonly pb.ReplicaName.$Properties[]): void {
+  onMembershipQuery(fromNode: string, names: readonly pb.ReplicaName[]): void {
     const removed = names.filter(({ group, replicaId }) => {
-      const replica = this.node.host.get(group ?? 0);
-      return replica !== undefined && mayForget(replica, replicaId ?? 0);
+      const replica = this.node.host.get(group);
+      return replica !== undefined && mayForget(replica, replicaId);
     });
     if (removed.length > 0)
       this.peers.send(fromNode, {
-        removed: removed.map(({ group, replicaId }) => ({ group: group ?? 0, replicaId: replicaId ?? 0 })),
+        removed: removed.map(({ group, replicaId }) => ({ group, replicaId })),
       });
   }
 
-  onRemovalNotices(names: readonly pb.ReplicaName.$Properties[]): void {
-    for (const { group, replicaId } of names) this.remove(group ?? 0, replicaId ?? 0);
+  onRemovalNotices(names: readonly pb.ReplicaName[]): void {
+    for (const { group, replicaId } of names) this.remove(group, replicaId);
   }
 
   /** Asks other nodes whether the leaderless and the corrupt local replicas are still members. Called about once a second. */
   queryMembership(nowMs: number): void {
-    const questions = new Map<string, pb.ReplicaName.$Properties[]>();
+    const questions = new Map<string, pb.ReplicaName[]>();
     const put = (group: GroupId, replica: ReplicaId, nodes: Iterable<string>): void => {
       for (const node of new Set(nodes)) {
         if (node === this.node.config.nodeId) continue;

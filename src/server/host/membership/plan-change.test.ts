@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { NODE_FAULTS, type NodeFaultReason } from '../../../rules/cluster/node-faults.js';
 import { RANK, type Rank } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
@@ -147,20 +148,24 @@ describe.each([
   const group = viewOf(2, SOUND, SOUND, SOUND);
 
   it('is refused if the group has changed since it was planned', () => {
-    expect(planChange(group, changeOrdered(step, { confVersion: 4 })!)).toMatchObject({
+    expect(planChange(group, changeOrdered(new pb.OperatorStep(step), { confVersion: 4 })!)).toMatchObject({
       reason: 'EPOCH_STALE',
     });
   });
 
   it('proceeds on the planned version, and for an older driver that sends none', () => {
     for (const confVersion of [6, 0])
-      expect(planChange(group, changeOrdered(step, { confVersion: confVersion })!)).toMatchObject({
+      expect(
+        planChange(group, changeOrdered(new pb.OperatorStep(step), { confVersion: confVersion })!),
+      ).toMatchObject({
         kind: 'propose',
       });
   });
 
   it('is done once the replica is gone, although that has raised the version', () => {
-    expect(planChange(viewOf(2, SOUND, SOUND), changeOrdered(step, { confVersion: 4 })!)).toEqual({
+    expect(
+      planChange(viewOf(2, SOUND, SOUND), changeOrdered(new pb.OperatorStep(step), { confVersion: 4 })!),
+    ).toEqual({
       kind: 'done',
     });
   });

@@ -44,7 +44,7 @@ export class Splits {
     private readonly reports: { changed(group: GroupId): void },
   ) {}
 
-  ordered(replica: HostedReplica, order: pb.SplitOrder.$Properties, applied: GroupMeta['applied']): void {
+  ordered(replica: HostedReplica, order: pb.SplitOrder, applied: GroupMeta['applied']): void {
     const { env } = this.node;
     const parent = this.registry.tickets(replica.group)?.replica;
     if (parent !== replica) return; // the replica was closed earlier in this turn of the event loop
@@ -60,11 +60,7 @@ export class Splits {
       });
   }
 
-  async #carryOut(
-    parent: TicketReplica,
-    order: pb.SplitOrder.$Properties,
-    applied: GroupMeta['applied'],
-  ): Promise<void> {
+  async #carryOut(parent: TicketReplica, order: pb.SplitOrder, applied: GroupMeta['applied']): Promise<void> {
     const { env } = this.node;
     const release = await parent.buckets.hold();
     try {

@@ -6,7 +6,7 @@
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { Message } from '../../../raft/message.js';
 import { lostIn, recoveriesToWire } from '../../../shard/recoveries.js';
 import type { HelloRefusal, PeerHandlers } from '../../peer-transport.js';
@@ -23,10 +23,10 @@ type PeerCore = Pick<NodeCore, 'config' | 'env' | 'store' | 'view' | 'host' | 'd
 /** The two ends of the calls that nodes forward for clients (server/forwarding). */
 export interface Forwarding {
   readonly calls: {
-    take(fromNode: string, incarnation: number, call: pb.ForwardedCall.$Properties): void;
+    take(fromNode: string, incarnation: number, call: pb.ForwardedCall): void;
     cancel(fromNode: string, incarnation: number, id: number): void;
   };
-  readonly results: { take(fromNode: string, result: pb.ForwardedResult.$Properties): void };
+  readonly results: { take(fromNode: string, result: pb.ForwardedResult): void };
 }
 
 export function peerHandlers(core: PeerCore, forwarding: Forwarding): PeerHandlers {
@@ -52,7 +52,7 @@ export function peerHandlers(core: PeerCore, forwarding: Forwarding): PeerHandle
     ended: (node) => peerEnded(core, node),
     frame: (fromNode, incarnation, frame) => takeFrame(core, forwarding, fromNode, incarnation, frame),
     pullSnapshot: (request) => core.exports.serve(request),
-    pullPlacement: async (request) => core.view.delta(request.sinceRevision ?? 0),
+    pullPlacement: async (request) => core.view.delta(request.sinceRevision),
   };
 }
 
@@ -85,7 +85,7 @@ function takeFrame(
   { calls, results }: Forwarding,
   fromNode: string,
   incarnation: number,
-  frame: pb.PeerFrame.$Properties,
+  frame: pb.PeerFrame,
 ): void {
   const { liveness, oldCopies, host, agent, digests, membership } = core;
   if (!acceptsFramesFrom(core, fromNode) || !oldCopies.admits(fromNode, incarnation)) return;
@@ -98,35 +98,34 @@ function takeFrame(
     heartbeat == null
       ? undefined
       : {
-          wallMs: heartbeat.wallClockMs ?? 0,
-          damagedGroups: heartbeat.damagedGroups ?? [],
-          sentMs: heartbeat.sentMs ?? 0,
-          quick: heartbeat.quick ?? false,
+          wallMs: heartbeat.wallClockMs,
+          damagedGroups: heartbeat.damagedGroups,
+          sentMs: heartbeat.sentMs,
+          quick: heartbeat.quick,
           condition: conditionIn(heartbeat),
-          leadsPlacement: heartbeat.leadsPlacement ?? false,
-          echoMs:
-            heartbeat.heardIncarnation === core.store.incarnation ? (heartbeat.heardMs ?? 0) : undefined,
+          leadsPlacement: heartbeat.leadsPlacement,
+          echoMs: heartbeat.heardIncarnation === core.store.incarnation ? heartbeat.heardMs : undefined,
         },
   );
   // A restarted node leads nothing, so the groups that its previous process led need new leaders.
   if (event === 'newIncarnation' && isKnown) replaceLeadersOn(host.replicas(), fromNode, liveness);
   if (event !== undefined) wakeGroupsOf(host.replicas(), fromNode);
   if (heartbeat) {
-    agent.heard(heartbeat.placementRevision ?? 0, fromNode);
-    if (heartbeat.leadsPlacement) agent.heardLeader(heartbeat.placementRevision ?? 0, fromNode);
-    for (const group of heartbeat.damagedGroups ?? []) wakeUnder(host.get(group), fromNode);
+    agent.heard(heartbeat.placementRevision, fromNode);
+    if (heartbeat.leadsPlacement) agent.heardLeader(heartbeat.placementRevision, fromNode);
+    for (const group of heartbeat.damagedGroups) wakeUnder(host.get(group), fromNode);
   }
   const sentMs = liveness.sentAfterMs(fromNode);
-  for (const message of messages ?? []) takeMessage(core, fromNode, sentMs, message);
+  for (const message of messages) takeMessage(core, fromNode, sentMs, message);
   if (frame.digests && frame.digests.length > 0) digests.received(fromNode, frame.digests);
   if (amIMember && amIMember.length > 0) membership.onMembershipQuery(fromNode, amIMember);
   if (removed && removed.length > 0) membership.onRemovalNotices(removed);
-  if (frame.nodeReport || frame.figures?.length || frame.reports?.length || frame.requests?.length)
+  if (frame.nodeReport || frame.figures.length || frame.reports.length || frame.requests.length)
     core.receivedReports.take(fromNode, frame);
   if (frame.orders && frame.orders.length > 0) core.orders.take(frame.orders);
-  for (const call of frame.forwardedCalls ?? []) calls.take(fromNode, incarnation, call);
-  for (const id of frame.cancelledCalls ?? []) calls.cancel(fromNode, incarnation, id);
-  for (const result of frame.forwardedResults ?? []) results.take(fromNode, result);
+  for (const call of frame.forwardedCalls) calls.take(fromNode, incarnation, call);
+  for (const id of frame.cancelledCalls) calls.cancel(fromNode, incarnation, id);
+  for (const result of frame.forwardedResults) results.take(fromNode, result);
 }
 
 /** Frames are ignored if their node was removed, or was declared lost in a recovery. */
@@ -142,17 +141,12 @@ function peerEnded({ env, host, liveness }: PeerCore, node: string): void {
 }
 
 /** Delivers one Raft message. An invalid message is dropped, which is safe because Raft tolerates message loss. */
-function takeMessage(
-  core: PeerCore,
-  fromNode: string,
-  sentMs: number,
-  wire: pb.GroupMessage.$Properties,
-): void {
-  const group = wire.group ?? 0;
+function takeMessage(core: PeerCore, fromNode: string, sentMs: number, wire: pb.GroupMessage): void {
+  const group = wire.group;
   const { env, host, membership } = core;
   let message: Message;
   try {
-    message = decodeMessage(wire.message ?? {});
+    message = decodeMessage(wire.message ?? new pb.RaftMessage());
   } catch (error) {
     env.log.warn({ group, fromNode, error: describe(error) }, 'dropped an invalid Raft message');
     return;
@@ -172,7 +166,7 @@ function takeMessage(
   } else if (!core.disk.mayAppend(group, message.entries)) {
     // The append is dropped like a lost message. The leader sends it again, and its heartbeats keep this replica a follower.
   } else if (sender === fromNode) {
-    if (replica.isLeader) replica.backlogs.reported.set(message.from, wire.unapplied ?? 0);
+    if (replica.isLeader) replica.backlogs.reported.set(message.from, wire.unapplied);
     replica.receive(message, sentMs);
   } else if (sender === undefined) {
     // The sender joined in an entry that this replica has not applied yet. Its messages are needed for this replica to catch up.

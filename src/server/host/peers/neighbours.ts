@@ -159,9 +159,9 @@ export class Neighbours {
     this.memory.removed(why);
   }
 
-  checkHello(hello: pb.Hello.$Properties): HelloRefusal | undefined {
+  checkHello(hello: pb.Hello): HelloRefusal | undefined {
     const { config, liveness, view } = this.node;
-    const nodeId = hello.nodeId ?? '';
+    const nodeId = hello.nodeId;
     if (hello.clusterId !== config.clusterId)
       return {
         reason: 'WRONG_CLUSTER',
@@ -176,7 +176,7 @@ export class Neighbours {
     const refusal =
       refuseLost(own, nodeId) ??
       refuseApart(own, recoveriesFromWire(hello.recoveries), nodeId) ??
-      this.#checkMember(nodeId, hello.peerAddress ?? '');
+      this.#checkMember(nodeId, hello.peerAddress);
     if (refusal !== undefined) return refusal;
     return (
       this.versions.check(hello, view) ??
@@ -186,7 +186,7 @@ export class Neighbours {
     );
   }
 
-  #welcome(hello: pb.Hello.$Properties): undefined {
+  #welcome(hello: pb.Hello): undefined {
     this.versions.welcome(hello);
     // Deferred, because updating the peers may close the stream whose Hello is being checked right now.
     if (this.#addresses.note(hello)) this.node.env.clock.soon(() => this.#set(this.#placed));

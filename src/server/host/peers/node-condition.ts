@@ -28,11 +28,11 @@ export const heartbeatFields = ({
   condition: conditionToWire(stated),
 });
 
-export function conditionIn(heartbeat: pb.NodeHeartbeat.$Properties): NodeCondition {
+export function conditionIn(heartbeat: pb.NodeHeartbeat): NodeCondition {
   const stated = conditionFromWire(heartbeat.condition);
   return {
-    lowOnDisk: heartbeat.lowOnDisk ?? false,
-    stopping: heartbeat.stopping ?? false,
+    lowOnDisk: heartbeat.lowOnDisk,
+    stopping: heartbeat.stopping,
     can: capabilitiesOf(stated),
     stated,
   };

@@ -30,29 +30,32 @@ async function witness(disk = new MemoryDisk()) {
   return { copies, env, reachable, incarnations, closed, disk, flush: () => peerBootIds.flush() };
 }
 
-const hello = (incarnation: number, [bootId, ...pastBootIds]: number[], more: pb.Hello.$Properties = {}) => ({
-  nodeId: 'n2',
-  incarnation,
-  life: bootId ?? 0,
-  pastLives: pastBootIds,
-  ...more,
-});
+const hello = (incarnation: number, [bootId, ...pastBootIds]: number[], more: pb.Hello.$Properties = {}) =>
+  new pb.Hello({
+    nodeId: 'n2',
+    incarnation,
+    life: bootId ?? 0,
+    pastLives: pastBootIds,
+    ...more,
+  });
 
 /** Returns a witness that has seen boot 5 of n2, with the id 77, sync batch 40. */
 async function sawBatch40() {
   const node = await witness();
   node.copies.greet(hello(5, [77], { starts: [10], batch: 10 }));
-  node.copies.takeHeartbeat('n2', 5, { batch: 40, joined: 5 });
+  node.copies.takeHeartbeat('n2', 5, new pb.NodeHeartbeat({ batch: 40, joined: 5 }));
   return node;
 }
 
 /** Boot 6 of an image of n2 that was taken at batch 30. */
 const IMAGE = { nodeId: 'n2', incarnation: 6, lives: [78, 77], starts: [30, 10], batch: 50 };
-const fromImage = (joined: number) => hello(6, [78, 77], { starts: [30, 10], batch: 50, joined });
-const fromThird = (...witnessed: pb.BootRecord.$Properties[]) => ({
-  ...hello(1, [11], { witnessed }),
-  nodeId: 'n3',
-});
+const fromImage = (joined: number) =>
+  new pb.Hello(hello(6, [78, 77], { starts: [30, 10], batch: 50, joined }));
+const fromThird = (...witnessed: pb.BootRecord.$Properties[]) =>
+  new pb.Hello({
+    ...hello(1, [11], { witnessed }),
+    nodeId: 'n3',
+  });
 
 describe('a node that has seen the boot ids of a peer', () => {
   it('accepts no frame until the boot id of its sender is durable', async () => {
@@ -120,7 +123,8 @@ describe('a node that has seen the log of a peer advance', () => {
   it('refuses an image whose list of boots no longer has the one that it saw', async () => {
     const { copies } = await sawBatch40();
     const bootIds = Array.from({ length: 64 }, (_, at) => 1_000 + at);
-    const endedAt = (batch: number) => hello(105, bootIds, { starts: bootIds.map(() => batch), joined: 5 });
+    const endedAt = (batch: number) =>
+      new pb.Hello(hello(105, bootIds, { starts: bootIds.map(() => batch), joined: 5 }));
     expect(copies.greet(endedAt(30))?.reason).toBe('OLD_COPY');
     expect(copies.greet(endedAt(40))).toBeUndefined();
   });
@@ -158,7 +162,7 @@ describe('a witness of an old copy that has already voted', () => {
     const other = await witness();
     other.copies.greet(fromImage(6));
     await other.flush();
-    other.copies.takeHeartbeat('n3', 1, copies.heartbeatTo('n3'));
+    other.copies.takeHeartbeat('n3', 1, new pb.NodeHeartbeat(copies.heartbeatTo('n3')));
     expect(other.closed).toEqual(['n2']);
     expect(other.copies.admits('n2', 6)).toBe(false);
     expect(other.copies.helloFields().witnessed).toMatchObject([{ incarnation: 5, batch: 40 }]);
@@ -167,7 +171,9 @@ describe('a witness of an old copy that has already voted', () => {
 
 describe('an old copy that has already voted', () => {
   const knowsBatch = (batch: number) =>
-    hello(5, [77], { witnessed: [{ nodeId: 'n1', incarnation: 2, lives: [20], batch, joined: 2 }] });
+    new pb.Hello(
+      hello(5, [77], { witnessed: [{ nodeId: 'n1', incarnation: 2, lives: [20], batch, joined: 2 }] }),
+    );
 
   it('refuses its witness too, which could otherwise pull state and snapshots from it', async () => {
     const { copies } = await witness();
@@ -185,7 +191,7 @@ it('stays with a peer that saw another process of a former node while both ran r
     return (await witness(disk)).copies;
   };
   const [one, other] = [await upgraded(77), await upgraded(78)];
-  expect(one.greet({ ...other.helloFields(), nodeId: 'n3' })).toBeUndefined();
+  expect(one.greet(new pb.Hello({ ...other.helloFields(), nodeId: 'n3' }))).toBeUndefined();
 });
 
 describe('an old copy that has not voted', () => {
@@ -205,9 +211,15 @@ describe('an old copy that has not voted', () => {
 describe('a node that was reverted together with its memory', () => {
   it('stops when a peer echoes a batch beyond its own, and at every later start', async () => {
     const { copies, env, disk, flush } = await witness();
-    expect(copies.takeHeartbeat('n2', 5, { heardLife: 30, heardBatch: 100 })).toBe(true);
-    expect(copies.takeHeartbeat('n2', 5, { heardLife: 29, heardBatch: 101 })).toBe(true);
-    expect(copies.takeHeartbeat('n2', 5, { heardLife: 30, heardBatch: 101 })).toBe(false);
+    expect(copies.takeHeartbeat('n2', 5, new pb.NodeHeartbeat({ heardLife: 30, heardBatch: 100 }))).toBe(
+      true,
+    );
+    expect(copies.takeHeartbeat('n2', 5, new pb.NodeHeartbeat({ heardLife: 29, heardBatch: 101 }))).toBe(
+      true,
+    );
+    expect(copies.takeHeartbeat('n2', 5, new pb.NodeHeartbeat({ heardLife: 30, heardBatch: 101 }))).toBe(
+      false,
+    );
     await flush();
     await flush();
     expect(env.fatals).toHaveLength(1);
@@ -237,6 +249,8 @@ it('keeps the Hello of a large cluster within the headers of a call', async () =
   const { copies } = await witness();
   const bootIds = Array.from({ length: 64 }, (_, at) => 2 ** 32 - at);
   for (let at = 2; at < 200; at += 1)
-    copies.greet({ ...hello(99, bootIds, { starts: bootIds, batch: 2 ** 32 }), nodeId: `node-${at}` });
+    copies.greet(
+      new pb.Hello({ ...hello(99, bootIds, { starts: bootIds, batch: 2 ** 32 }), nodeId: `node-${at}` }),
+    );
   expect(pb.Hello.encode(copies.helloFields()).finish().length).toBeLessThan(16_384);
 });

@@ -113,15 +113,15 @@ export class OldCopies {
   }
 
   /** Compares the records in a Hello with this node's, and learns from them if the sender is accepted. */
-  greet(hello: pb.Hello.$Properties): HelloRefusal | undefined {
-    const peer = hello.nodeId ?? '';
+  greet(hello: pb.Hello): HelloRefusal | undefined {
+    const peer = hello.nodeId;
     if (hello.oldCopy === true) {
       this.#reported.add(peer);
       return { reason: 'OLD_COPY', message: `the data directory of node ${peer} is an old copy. ${REMEDY}` };
     }
     this.#reported.delete(peer);
-    const presented = fromWire({ ...hello, lives: [hello.life ?? 0, ...(hello.pastLives ?? [])] });
-    const witnessed = new Map((hello.witnessed ?? []).map((wire) => [wire.nodeId ?? '', fromWire(wire)]));
+    const presented = fromWire({ ...hello, lives: [hello.life, ...hello.pastLives] });
+    const witnessed = new Map(hello.witnessed.map((wire) => [wire.nodeId, fromWire(wire)]));
     const ofSelf = witnessed.get(this.#self);
     if (ofSelf !== undefined) this.#checkEcho(peer, ofSelf.bootIds[0] ?? 0, ofSelf.batch);
     const refusal = this.#checkSender(peer, presented) ?? this.#checkWitnessed(peer, witnessed);
@@ -242,16 +242,16 @@ export class OldCopies {
   }
 
   /** @returns false if the heartbeat shows that this node runs on an old copy */
-  takeHeartbeat(peer: string, incarnation: number, heartbeat: pb.NodeHeartbeat.$Properties): boolean {
-    this.#checkEcho(peer, heartbeat.heardLife ?? 0, heartbeat.heardBatch ?? 0);
+  takeHeartbeat(peer: string, incarnation: number, heartbeat: pb.NodeHeartbeat): boolean {
+    this.#checkEcho(peer, heartbeat.heardLife, heartbeat.heardBatch);
     const known = this.#records.of(peer);
     if (known?.incarnation === incarnation) {
-      const heard = { ...known, batch: heartbeat.batch ?? 0, joined: heartbeat.joined ?? 0 };
+      const heard = { ...known, batch: heartbeat.batch, joined: heartbeat.joined };
       this.#records.record(peer, advance(known, heard));
     }
     // This node and the sender already share their logs, so staying apart after the next handshake would protect nothing.
-    for (const wire of heartbeat.refused ?? []) {
-      const [node, theirs] = [wire.nodeId ?? '', fromWire(wire)];
+    for (const wire of heartbeat.refused) {
+      const [node, theirs] = [wire.nodeId, fromWire(wire)];
       const ours = node === this.#self ? undefined : this.#records.of(node);
       if (ours !== undefined && forkOf(ours, theirs) !== undefined) this.#supersede(node, theirs);
     }
@@ -307,7 +307,7 @@ const shortened = (record: BootRecord): BootRecord => ({
 const toWire = (
   nodeId: string,
   { incarnation, bootIds, starts, batch, joined }: BootRecord,
-): pb.BootRecord.$Properties => ({
+): pb.BootRecord => ({
   nodeId,
   incarnation,
   lives: [...bootIds],

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { listensAt, PeerAddresses } from './peer-addresses.js';
 
-const hello = (peerAddress: string, incarnation: number) => ({ nodeId: 'n2', peerAddress, incarnation });
+const hello = (peerAddress: string, incarnation: number) =>
+  new pb.Hello({ nodeId: 'n2', peerAddress, incarnation });
 
 describe('the address at which a peer is dialled', () => {
   it('is the one in group 0 if no other is known', () => {

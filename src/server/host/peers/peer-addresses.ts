@@ -26,11 +26,11 @@ export class PeerAddresses {
   }
 
   /** Records the address in an accepted Hello. @returns true if the address has changed */
-  note({ nodeId, peerAddress, incarnation }: pb.Hello.$Properties): boolean {
-    const address = peerAddress ?? '';
-    const before = this.#advertised.get(nodeId ?? '');
-    if (address === '' || (incarnation ?? 0) < (before?.incarnation ?? 0)) return false;
-    this.#advertised.set(nodeId ?? '', { address, incarnation: incarnation ?? 0 });
+  note({ nodeId, peerAddress, incarnation }: pb.Hello): boolean {
+    const address = peerAddress;
+    const before = this.#advertised.get(nodeId);
+    if (address === '' || incarnation < (before?.incarnation ?? 0)) return false;
+    this.#advertised.set(nodeId, { address, incarnation });
     return before?.address !== address;
   }
 
@@ -39,13 +39,13 @@ export class PeerAddresses {
    * the node's disk, and accepting it would lock the real node out of the cluster.
    * @param isReachable whether the node is currently reachable
    */
-  checkDuplicate(hello: pb.Hello.$Properties, isReachable: boolean): HelloRefusal | undefined {
-    const nodeId = hello.nodeId ?? '';
+  checkDuplicate(hello: pb.Hello, isReachable: boolean): HelloRefusal | undefined {
+    const nodeId = hello.nodeId;
     const before = this.#advertised.get(nodeId);
-    const address = hello.peerAddress ?? '';
+    const address = hello.peerAddress;
     if (!isReachable || before === undefined || address === '' || address === before.address)
       return undefined;
-    if ((hello.incarnation ?? 0) <= before.incarnation) return undefined; // the check of boot ids handles this case
+    if (hello.incarnation <= before.incarnation) return undefined; // the check of boot ids handles this case
     return {
       reason: 'HEARD_ELSEWHERE',
       message: `node ${nodeId} is reachable at ${before.address}, and another process claims to be ${nodeId} at ${address}: one of them is a copy. Stop the wrong one. A moved node is accepted once its old address has stopped responding`,

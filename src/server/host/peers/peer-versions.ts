@@ -27,15 +27,15 @@ export class PeerVersions {
   ) {}
 
   /** Returns the version fields of this node's Hello. */
-  helloFields(): Pick<pb.Hello.$Properties, 'protocolMin' | 'protocolMax' | 'level' | 'version'> {
+  helloFields(): Pick<pb.Hello, 'protocolMin' | 'protocolMax' | 'level' | 'version'> {
     return { ...this.config.versions, version: this.config.version };
   }
 
   /** @param hello from a member of the cluster */
-  check(hello: pb.Hello.$Properties, view: PlacementView): HelloRefusal | undefined {
+  check(hello: pb.Hello, view: PlacementView): HelloRefusal | undefined {
     const { nodeId, version, versions } = this.config;
     const { protocolMin, protocolMax } = versions;
-    const peerId = hello.nodeId ?? '';
+    const peerId = hello.nodeId;
     const peer = `node ${peerId} (railkv ${hello.version || 'before levels'})`;
     const level = levelFromWire(hello.level);
     // TOO_OLD ends the peer's process. Below the floor, one node that was upgraded too early would stop a running cluster with it.
@@ -51,8 +51,8 @@ export class PeerVersions {
         message: `node ${nodeId} (railkv ${version}) cannot run beside ${peer}: stop all nodes, and then start them all with railkv ${version}`,
       };
     }
-    const max = hello.protocolMax ?? 0;
-    const min = hello.protocolMin ?? 0;
+    const max = hello.protocolMax;
+    const min = hello.protocolMin;
     if (max >= protocolMin && min <= protocolMax) return undefined;
     return {
       reason: 'PROTOCOL',
@@ -61,11 +61,11 @@ export class PeerVersions {
   }
 
   /** Records the versions in an accepted Hello. */
-  welcome(hello: pb.Hello.$Properties): undefined {
-    const node = hello.nodeId ?? '';
-    this.#peers.set(node, { level: levelFromWire(hello.level), version: hello.version ?? '' });
+  welcome(hello: pb.Hello): undefined {
+    const node = hello.nodeId;
+    this.#peers.set(node, { level: levelFromWire(hello.level), version: hello.version });
     this.#rejectedMs.delete(node);
-    if ((hello.protocolMax ?? 0) <= PREVIOUS_PROTOCOL) this.#previous.add(node);
+    if (hello.protocolMax <= PREVIOUS_PROTOCOL) this.#previous.add(node);
     else this.#previous.delete(node);
   }
 
@@ -101,8 +101,8 @@ export class PeerVersions {
   raise(
     view: PlacementView,
     liveness: { isReachable(node: string): boolean },
-  ): pb.PlacementCommand.$Properties | undefined {
-    const nodes: pb.NodeLevel.$Properties[] = [];
+  ): pb.PlacementCommand | undefined {
+    const nodes: pb.NodeLevel[] = [];
     let level = this.config.versions.level;
     for (const { node, state } of view.nodes()) {
       if (state === 'removed') continue;

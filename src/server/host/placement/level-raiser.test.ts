@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type Clock, silentLogger } from '../../../env/env.js';
+import { pb } from '../../../proto/index.js';
 import { LevelRaiser } from './level-raiser.js';
 
-const RAISE = { raiseLevel: { level: 2 } };
+const RAISE = new pb.PlacementCommand({ raiseLevel: { level: 2 } });
 
 function raiserWithReads() {
   const time = { nowMs: 1 };

@@ -34,7 +34,7 @@ export class LevelRaiser {
    * @param raise The command that the nodes' versions allow, if any.
    * @returns the command, if it may be proposed now
    */
-  permit(raise: pb.PlacementCommand.$Properties | undefined): pb.PlacementCommand.$Properties | undefined {
+  permit(raise: pb.PlacementCommand | undefined): pb.PlacementCommand | undefined {
     const nowMs = this.env.clock.monotonicMs();
     const isPermitted = nowMs < this.#permittedUntilMs;
     this.#permittedUntilMs = 0;

@@ -22,7 +22,7 @@ export interface ReportedNode extends NodeView {
   };
 }
 
-export function nodeReport(node: ReportedNode): pb.NodeReport.$Properties {
+export function nodeReport(node: ReportedNode): pb.NodeReport {
   const { config, disk, view } = node;
   return {
     version: config.version,
@@ -48,7 +48,7 @@ const hosted = ({ host }: NodeView): GroupId[] => [...host.replicas()].map(({ gr
  * Lists the groups whose data a decommissioning node still has. The placement driver removes the node only when the list is
  * empty.
  */
-function carried(node: ReportedNode): pb.Carried.$Properties | undefined {
+function carried(node: ReportedNode): pb.Carried | undefined {
   const { config, damaged, installs, store, view } = node;
   if (view.node(config.nodeId)?.state !== 'decommissioning') return undefined;
   const replaced = [...installs.groups].filter((group) => store.log.has(group));

@@ -6,7 +6,7 @@
  * Changes are sent immediately, and everything is repeated periodically because frames may be lost.
  */
 
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import type { GroupId, ReplicaId } from '../../../raft/ids.js';
 import {
@@ -25,7 +25,7 @@ import { lastSplitOf, unadoptedRequestOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { GroupSizes } from './group-sizes.js';
 import { nodeReport, type ReportedNode } from './node-health.js';
-import type { ReceivedReports, ReportFrame } from './received-reports.js';
+import type { ReceivedReports } from './received-reports.js';
 import type { StepAnswer } from './step-orders.js';
 
 export interface ReportingNode extends ReportedNode {
@@ -88,7 +88,7 @@ export class NodeReports {
   }
 
   /** Sends an administrator's request to the leader of group 0. */
-  request(request: pb.GroupRequest.$Properties): void {
+  request(request: pb.GroupRequest): void {
     this.#send(nodesHosting(this.node, PLACEMENT_GROUP), { requests: [request] });
   }
 
@@ -111,8 +111,8 @@ export class NodeReports {
       this.#send(listeners, { figures: figures.slice(at, at + FIGURES_PER_FRAME) });
   }
 
-  #send(listeners: readonly string[], frame: ReportFrame): void {
-    this.receivedReports.take(this.node.config.nodeId, frame);
+  #send(listeners: readonly string[], frame: pb.PeerFrame.$Properties): void {
+    this.receivedReports.take(this.node.config.nodeId, new pb.PeerFrame(frame));
     for (const node of listeners) this.peers.send(node, frame);
   }
 

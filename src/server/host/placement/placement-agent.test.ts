@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { FIRST_EPOCH } from '../../../proto/epoch.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { lineRange } from '../../../rules/cluster/line-ranges.js';
 import { groupToWire, type PlacedGroup } from '../../../shard/descriptor.js';
 import { PlacementView } from '../../../shard/placement-view.js';
@@ -65,7 +65,7 @@ async function agentOf(
     neighbours: { follow: () => undefined },
   } as unknown as AgentNode;
   const agent = new PlacementAgent(node, store, {
-    pullPlacement: async (asked) => pulls(asked),
+    pullPlacement: async (asked) => new pb.PlacementDelta(pulls(asked)),
   });
   return { agent, node, store, opened, timers, said, fatals: base.fatals };
 }

@@ -10,7 +10,7 @@ import { endProcess } from '../../../env/end-process.js';
 import { fail, InvariantError } from '../../../env/invariant.js';
 import { SingleFlight } from '../../../env/single-flight.js';
 import { compareEpochs, FIRST_EPOCH } from '../../../proto/epoch.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { nodeFromWire, type PlacedGroup } from '../../../shard/descriptor.js';
@@ -106,7 +106,7 @@ export class PlacementAgent {
 
   /** Called when the local replica of group 0 closes. Its view is kept, and is updated by pulling from then on. */
   left({ bootstrapped, view }: PlacementMachine): void {
-    if (bootstrapped) this.#pulled.applyDelta(view.delta(this.#pulled.revision));
+    if (bootstrapped) this.#pulled.applyDelta(new pb.PlacementDelta(view.delta(this.#pulled.revision)));
     this.node.view = this.#pulled;
   }
 
@@ -177,9 +177,9 @@ export class PlacementAgent {
    * Whether the state of group 0 that an unknown node has sent lists both that node and this one as members. Only such state is
    * accepted, so that an unknown node cannot make this node believe that it was removed.
    */
-  #namesBoth({ nodes }: pb.PlacementDelta.$Properties, unknownPeer: string): boolean {
+  #namesBoth({ nodes }: pb.PlacementDelta, unknownPeer: string): boolean {
     const members = new Set(
-      (nodes ?? [])
+      nodes
         .map(nodeFromWire)
         .filter(({ state }) => state !== 'removed')
         .map(({ node }) => node),
@@ -187,7 +187,7 @@ export class PlacementAgent {
     return members.has(unknownPeer) && members.has(this.node.config.nodeId);
   }
 
-  #take(delta: pb.PlacementDelta.$Properties): void {
+  #take(delta: pb.PlacementDelta): void {
     const changed = this.#pulled.applyDelta(delta);
     if (this.#pulled.revision > this.node.view.revision) this.node.view = this.#pulled;
     if (changed.length === 0 && this.#pulled.revision <= this.#syncedRevision) return;

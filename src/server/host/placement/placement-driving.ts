@@ -47,7 +47,7 @@ export class PlacementDriving {
     private readonly store: Pick<NodeStore, 'recoveries'>,
     private readonly versions: PeerVersions,
     private readonly receivedReports: LatestReports,
-    private readonly orders: { take(orders: readonly pb.StepOrder.$Properties[]): void },
+    private readonly orders: { take(orders: readonly pb.StepOrder[]): void },
   ) {
     this.#raiser = new LevelRaiser(node.env, readHold);
     this.driver = new PlacementDriver({
@@ -82,7 +82,7 @@ export class PlacementDriving {
   }
 
   /** Sends orders to the node that leads their groups. */
-  #order(node: string, orders: readonly pb.StepOrder.$Properties[]): void {
+  #order(node: string, orders: readonly pb.StepOrder[]): void {
     if (node === this.node.config.nodeId) this.orders.take(orders);
     else this.node.transport.send(node, { orders: [...orders] });
   }

@@ -3,23 +3,21 @@
  * group 0, they are the placement driver's input. They are kept only in memory, because the senders repeat them. Reports that
  * change a group's descriptor, and administrators' requests, are passed on to be written to the log of group 0.
  */
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { PlacementNode } from './placement-proposals.js';
 import { ReportEntries } from './report-entries.js';
 import { RequestEntries } from './request-entries.js';
 
-export type ReportFrame = Pick<pb.PeerFrame.$Properties, 'nodeReport' | 'figures' | 'reports' | 'requests'>;
-
 export interface ReceivedNodeReport {
-  readonly report: pb.NodeReport.$Properties;
+  readonly report: pb.NodeReport;
   readonly atMs: number;
 }
 
 export interface ReceivedGroupStats {
   /** The node of the leader that sent the statistics. */
   readonly node: string;
-  readonly figures: pb.GroupFigures.$Properties;
+  readonly figures: pb.GroupFigures;
   readonly atMs: number;
 }
 
@@ -37,17 +35,21 @@ export class ReceivedReports {
     this.#requests = new RequestEntries(core);
   }
 
-  take(fromNode: string, { nodeReport, figures: groupFigures, reports, requests }: ReportFrame): void {
+  take(fromNode: string, { nodeReport, figures: groupFigures, reports, requests }: pb.PeerFrame): void {
     const atMs = this.core.env.clock.monotonicMs();
     if (nodeReport) this.#nodes.set(fromNode, { report: nodeReport, atMs });
-    if (reports && reports.length > 0) this.#entries.take(reports);
-    for (const request of requests ?? []) this.#requests.take(request);
-    for (const figures of groupFigures ?? []) {
-      const group = figures.group ?? 0;
+    if (reports.length > 0) this.#entries.take(reports);
+    for (const request of requests) this.#requests.take(request);
+    for (const figures of groupFigures) {
+      const group = figures.group;
       const held = this.#groups.get(group);
-      if (held !== undefined && (held.figures.leaderTerm ?? 0) > (figures.leaderTerm ?? 0)) continue;
-      const splitKey = figures.splitKey?.length ? Uint8Array.from(figures.splitKey) : null; // copied, to not retain the frame
-      this.#groups.set(group, { node: fromNode, figures: { ...figures, splitKey }, atMs });
+      if (held !== undefined && held.figures.leaderTerm > figures.leaderTerm) continue;
+      const splitKey = figures.splitKey.length ? Uint8Array.from(figures.splitKey) : null; // copied, to not retain the frame
+      this.#groups.set(group, {
+        node: fromNode,
+        figures: new pb.GroupFigures({ ...figures, splitKey }),
+        atMs,
+      });
       this.#changedGroups.add(group);
     }
   }

@@ -4,7 +4,7 @@
  */
 
 import { describe } from '../../../env/describe.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { adopted } from '../../../shard/after-recovery.js';
 import { afterReport, REPORTS_PER_ENTRY_MAX } from '../../../shard/group-report.js';
@@ -18,25 +18,25 @@ const ENTRY_MS = 10_000;
 
 export class ReportEntries {
   /** The latest report of each group that has not been proposed yet. */
-  readonly #waiting = new Map<GroupId, pb.GroupReport.$Properties>();
+  readonly #waiting = new Map<GroupId, pb.GroupReport>();
   /** The latest reports whose range group 0 cannot take from one report alone. */
-  readonly #unplaced = new Map<GroupId, pb.GroupReport.$Properties>();
+  readonly #unplaced = new Map<GroupId, pb.GroupReport>();
   #proposing = false;
 
   constructor(private readonly node: PlacementNode) {}
 
   /** Queues reports from any node. They are ignored unless this node leads group 0. */
-  take(reports: readonly pb.GroupReport.$Properties[]): void {
+  take(reports: readonly pb.GroupReport[]): void {
     const { placement } = this.node;
     if (placement === undefined || !placement.isCurrentLeader || !placement.machine.bootstrapped) return;
     for (const report of reports) {
-      const waiting = this.#waiting.get(report.group ?? 0);
+      const waiting = this.#waiting.get(report.group);
       const older =
         waiting !== undefined &&
         ((waiting.epoch?.confVersion ?? 0) > (report.epoch?.confVersion ?? 0) ||
           (waiting.epoch?.rangeVersion ?? 0) > (report.epoch?.rangeVersion ?? 0) ||
-          (waiting.leaderTerm ?? 0) > (report.leaderTerm ?? 0));
-      if (!older) this.#waiting.set(report.group ?? 0, report);
+          waiting.leaderTerm > report.leaderTerm);
+      if (!older) this.#waiting.set(report.group, report);
     }
     if (!this.#proposing) void this.#propose(placement);
   }
@@ -70,8 +70,8 @@ export class ReportEntries {
     const { view, defaultAckQuorum } = machine;
     const reports: pb.GroupReport.$Properties[] = [];
     for (const report of [...this.#waiting.values()].slice(0, REPORTS_PER_ENTRY_MAX)) {
-      this.#waiting.delete(report.group ?? 0);
-      const held = view.group(report.group ?? 0);
+      this.#waiting.delete(report.group);
+      const held = view.group(report.group);
       const changes =
         held === undefined
           ? meta.recoveryEpoch > 0 && adopted(report, view, 0, 0) !== undefined
@@ -79,16 +79,16 @@ export class ReportEntries {
       const kept = ackQuorumToKeep(held, report, defaultAckQuorum);
       const entered = kept > 0 ? { ...report, keptAckQuorum: kept } : report;
       if (changes) reports.push(entered);
-      if (changes || !report.range) this.#unplaced.delete(report.group ?? 0);
+      if (changes || !report.range) this.#unplaced.delete(report.group);
       else if ((held?.epoch.rangeVersion ?? 0) < (report.epoch?.rangeVersion ?? 0))
-        this.#unplaced.set(report.group ?? 0, entered);
+        this.#unplaced.set(report.group, new pb.GroupReport(entered));
     }
     return reports;
   }
 
-  #takeRedrawing({ machine }: PlacementReplica): pb.ReportGroups.$Properties | undefined {
+  #takeRedrawing({ machine }: PlacementReplica): pb.ReportGroups | undefined {
     const reports = redrawing([...this.#unplaced.values()], machine.view).slice(0, REPORTS_PER_ENTRY_MAX);
-    for (const { group } of reports) this.#unplaced.delete(group ?? 0);
+    for (const { group } of reports) this.#unplaced.delete(group);
     return reports.length > 0 ? { reports, redraw: true } : undefined;
   }
 }

@@ -16,7 +16,7 @@ export class RequestEntries {
 
   constructor(private readonly node: PlacementNode) {}
 
-  take(wire: pb.GroupRequest.$Properties): void {
+  take(wire: pb.GroupRequest): void {
     const { placement, env, liveness } = this.node;
     const request = requestFromWire(wire);
     const { group, caller, text } = request;

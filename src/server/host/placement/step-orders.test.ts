@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { GroupChanges } from '../membership/group-changes.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { type OrderedNode, StepOrders } from './step-orders.js';
 
-const order: pb.StepOrder.$Properties = {
+const order: pb.StepOrder = new pb.StepOrder({
   operatorId: 1,
   group: 3,
   step: 0,
   what: { addLearner: { nodeId: 'n4' } },
-};
+});
 
 /** A group in which another caller removes the replica that was added. */
 function orders() {
@@ -53,18 +53,18 @@ it.each([
   ['a later step of the cancelled operator', { operatorId: 2, step: 1 }],
 ])('a late order of %s does not run after a cancellation', (_, late) => {
   const { asked, orders: steps } = orders();
-  steps.take([{ ...order, operatorId: 2, cancelled: true }]);
-  steps.take([{ ...order, ...late }]);
+  steps.take([new pb.StepOrder({ ...order, operatorId: 2, cancelled: true })]);
+  steps.take([new pb.StepOrder({ ...order, ...late })]);
   steps.tick();
   expect(asked).toEqual([]);
   expect(steps.answer(3)).toBeUndefined();
-  steps.take([{ ...order, operatorId: 3 }]);
+  steps.take([new pb.StepOrder({ ...order, operatorId: 3 })]);
   expect(asked).toEqual(['n4']);
 });
 
 it('a cancellation ends a later step than the one that group 0 has recorded', () => {
   const { orders: steps } = orders();
-  steps.take([{ ...order, step: 1 }]);
-  steps.take([{ ...order, cancelled: true }]);
+  steps.take([new pb.StepOrder({ ...order, step: 1 })]);
+  steps.take([new pb.StepOrder({ ...order, cancelled: true })]);
   expect(steps.answer(3)).toBeUndefined();
 });

@@ -7,7 +7,7 @@
  * own state, so a new leader continues where the last one stopped.
  */
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { changeOrdered, type GroupChange } from '../membership/group-change.js';
 import type { ChangeProgress, GroupChanges } from '../membership/group-changes.js';
@@ -32,7 +32,7 @@ export interface StepAnswer {
 interface Taken {
   readonly operatorId: number;
   readonly step: number;
-  readonly what: pb.OperatorStep.$Properties;
+  readonly what: pb.OperatorStep;
   /** Undefined if this node cannot run the step. */
   readonly change: GroupChange | undefined;
   /** The configuration version that the driver knew when it last sent the order. */
@@ -51,13 +51,13 @@ export class StepOrders {
    * Accepts orders from the leader of group 0. A deposed leader may still send some, so an order is ignored if it is older than
    * the current one or than a cancellation.
    */
-  take(orders: readonly pb.StepOrder.$Properties[]): void {
+  take(orders: readonly pb.StepOrder[]): void {
     for (const order of orders) {
-      const group = order.group ?? 0;
+      const group = order.group;
       const replica = this.node.host.get(group);
       if (replica === undefined || !replica.isCurrentLeader) continue;
-      const operatorId = order.operatorId ?? 0;
-      const step = order.step ?? 0;
+      const operatorId = order.operatorId;
+      const step = order.step;
       const held = this.#taken.get(group);
       if (operatorId <= (this.#cancelled.get(group) ?? -1) || operatorId < (held?.operatorId ?? 0)) continue;
       // A cancellation names the step that group 0 has recorded, which may be below the step that was ordered.
@@ -69,7 +69,7 @@ export class StepOrders {
         continue;
       }
       if (held?.operatorId === operatorId && held.step > step) continue;
-      const expectedConfVersion = order.expectedConfVersion ?? 0;
+      const expectedConfVersion = order.expectedConfVersion;
       if (held?.operatorId === operatorId && held.step === step) {
         held.expectedConfVersion = Math.max(held.expectedConfVersion, expectedConfVersion);
         // The driver has repeated a step that is already complete. Either it has not seen the result yet, or the step has been
@@ -82,7 +82,7 @@ export class StepOrders {
       }
       this.node.changes.drop(group); // cancel the change of an earlier order
       const answer = { operatorId, step, done: false, doing: '', refused: '', refusedReason: '' };
-      const what = order.what ?? {};
+      const what = order.what ?? new pb.OperatorStep();
       const change = changeOrdered(what, order);
       this.#taken.set(group, { operatorId, step, what, change, expectedConfVersion, answer });
       this.#advance(group);
@@ -151,6 +151,6 @@ export class StepOrders {
  * node is such an error, because a short outage should not leave a change half done. The exception is the step that adds a
  * learner.
  */
-function isTransient({ reason }: RailkvError, what: pb.OperatorStep.$Properties): boolean {
+function isTransient({ reason }: RailkvError, what: pb.OperatorStep): boolean {
   return reason === 'CHANGE_PENDING' || (reason === 'NODE_AWAY' && !what.addLearner);
 }

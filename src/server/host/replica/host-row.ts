@@ -7,10 +7,10 @@ import { type GroupRequest, isUnadopted, requestFromWire } from '../../../shard/
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { GroupMeta } from '../../../store/state/group-meta.js';
 
-const decoded = new WeakMap<Uint8Array, pb.GroupHostRow.$Properties>();
+const decoded = new WeakMap<Uint8Array, pb.GroupHostRow>();
 
 /** Decodes each row once, because every purchase reads it. */
-export function hostRowOf({ host }: Pick<GroupMeta, 'host'>): pb.GroupHostRow.$Properties {
+export function hostRowOf({ host }: Pick<GroupMeta, 'host'>): pb.GroupHostRow {
   if (host.length === 0) return {};
   return decoded.getOrInsertComputed(host, () => pb.GroupHostRow.decode(host));
 }
@@ -32,9 +32,9 @@ export function lossOf(meta: GroupMeta): PossibleLoss | undefined {
   const { loss } = hostRowOf(meta);
   if (!loss) return undefined;
   return {
-    recoveryEpoch: loss.recoveryEpoch ?? 0,
-    sinceMs: loss.sinceMs ?? 0,
-    resumed: loss.resumed ?? false,
+    recoveryEpoch: loss.recoveryEpoch,
+    sinceMs: loss.sinceMs,
+    resumed: loss.resumed,
   };
 }
 
@@ -42,12 +42,12 @@ export function lossOf(meta: GroupMeta): PossibleLoss | undefined {
 export function hostRowAfter(meta: GroupMeta, { direct, loss }: pb.ConfChangeContext): Uint8Array {
   if (direct) return changedHostRow(meta, { direct });
   if (!loss) return meta.host;
-  const sinceMs = Math.min(loss.sinceMs ?? 0, lossOf(meta)?.sinceMs ?? Infinity);
+  const sinceMs = Math.min(loss.sinceMs, lossOf(meta)?.sinceMs ?? Infinity);
   return changedHostRow(meta, { loss: loss.recoveryEpoch ? { ...loss, sinceMs } : null });
 }
 
 /** Returns the record of the group's last split, or undefined if it was never split. */
-export const lastSplitOf = (meta: GroupMeta): pb.SplitBirth.$Properties | undefined =>
+export const lastSplitOf = (meta: GroupMeta): pb.SplitBirth | undefined =>
   hostRowOf(meta).lastSplit ?? undefined;
 
 /** Returns the request in the group's own log, unless `view` shows that group 0 has adopted it. */

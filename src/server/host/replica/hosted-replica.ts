@@ -55,7 +55,7 @@ export interface HostedReplica {
   readonly dirtySinceMs: number | undefined;
   readonly inFlight: { readonly size: number; readonly unapplied: number };
   readonly machine: {
-    readonly splitOrdered: pb.SplitOrder.$Properties | undefined;
+    readonly splitOrdered: pb.SplitOrder | undefined;
     nextDeadlineMs(): number | undefined;
     readonly timeMs: number;
     expireEntry(timeMs: number, nameDigest?: boolean): Uint8Array;
@@ -136,7 +136,7 @@ export const noteOf = (ackQuorum: number, context: pb.ConfChangeContext.$Propert
 });
 
 /** Returns the group's route according to the replica's own applied state. */
-export function routeOf(replica: HostedReplica): pb.Route.$Properties {
+export function routeOf(replica: HostedReplica): pb.Route {
   const { group, range, epoch, members, configuration } = replica.meta;
   return {
     group,

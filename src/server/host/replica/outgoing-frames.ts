@@ -11,7 +11,7 @@ type Sender = Pick<HostedReplica, 'group' | 'closed'> & {
 
 interface Frame {
   readonly node: string;
-  messages: pb.GroupMessage.$Properties[];
+  messages: pb.GroupMessage[];
   /** The sender of each message. */
   senders: Sender[];
   bytes: number;

@@ -56,9 +56,15 @@ describe("Raft's messages on the wire", () => {
   });
 
   it('are rejected if they are invalid', () => {
-    expect(() => decodeMessage({ ...encodeMessage(message), type: 0 })).toThrow(RangeError);
-    expect(() => decodeMessage({ ...encodeMessage(message), index: -1 })).toThrow(RangeError);
-    expect(() => decodeMessage({ ...encodeMessage(message), term: 1.5 })).toThrow(RangeError);
+    expect(() => decodeMessage(new pb.RaftMessage({ ...encodeMessage(message), type: 0 }))).toThrow(
+      RangeError,
+    );
+    expect(() => decodeMessage(new pb.RaftMessage({ ...encodeMessage(message), index: -1 }))).toThrow(
+      RangeError,
+    );
+    expect(() => decodeMessage(new pb.RaftMessage({ ...encodeMessage(message), term: 1.5 }))).toThrow(
+      RangeError,
+    );
   });
 });
 

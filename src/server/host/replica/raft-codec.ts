@@ -29,7 +29,7 @@ const TRANSITIONS: readonly ConfChange['transition'][] = ['auto', 'explicit', 'r
 
 const NOTHING = new Uint8Array(0);
 
-export function encodeMessage(message: Message): pb.RaftMessage.$Properties {
+export function encodeMessage(message: Message): pb.RaftMessage {
   return {
     type: NUMBERS.get(message.type) ?? 0,
     to: message.to,
@@ -48,8 +48,8 @@ export function encodeMessage(message: Message): pb.RaftMessage.$Properties {
 }
 
 /** @throws RangeError if the message is invalid */
-export function decodeMessage(wire: pb.RaftMessage.$Properties): Message {
-  const type = TYPES[wire.type ?? 0];
+export function decodeMessage(wire: pb.RaftMessage): Message {
+  const type = TYPES[wire.type];
   if (type === undefined) throw new RangeError(`unknown Raft message type ${wire.type}`);
   return {
     type,
@@ -58,13 +58,13 @@ export function decodeMessage(wire: pb.RaftMessage.$Properties): Message {
     term: count(wire.term),
     logTerm: count(wire.logTerm),
     index: count(wire.index),
-    entries: (wire.entries ?? []).map(decodeEntry),
+    entries: wire.entries.map(decodeEntry),
     commit: count(wire.commit),
     snapshot: wire.snapshot ? decodeSnapshotMetadata(wire.snapshot) : undefined,
-    reject: wire.reject ?? false,
+    reject: wire.reject,
     rejectHint: count(wire.rejectHint),
     readPosition: count(wire.readPosition),
-    transfer: wire.transfer ?? false,
+    transfer: wire.transfer,
   };
 }
 
@@ -75,7 +75,7 @@ export function messageBytes(message: Message): number {
   return bytes;
 }
 
-export function encodeEntry(entry: Entry): pb.Entry.$Properties {
+export function encodeEntry(entry: Entry): pb.Entry {
   return {
     term: entry.term,
     index: entry.index,
@@ -84,7 +84,7 @@ export function encodeEntry(entry: Entry): pb.Entry.$Properties {
   };
 }
 
-export function decodeEntry(wire: pb.Entry.$Properties): Entry {
+export function decodeEntry(wire: pb.Entry): Entry {
   return {
     term: count(wire.term),
     index: count(wire.index),
@@ -93,7 +93,7 @@ export function decodeEntry(wire: pb.Entry.$Properties): Entry {
   };
 }
 
-function encodeSnapshotMetadata(metadata: SnapshotMetadata): pb.SnapshotMetadata.$Properties {
+function encodeSnapshotMetadata(metadata: SnapshotMetadata): pb.SnapshotMetadata {
   return {
     index: metadata.index,
     term: metadata.term,
@@ -101,7 +101,7 @@ function encodeSnapshotMetadata(metadata: SnapshotMetadata): pb.SnapshotMetadata
   };
 }
 
-function decodeSnapshotMetadata(wire: pb.SnapshotMetadata.$Properties): SnapshotMetadata {
+function decodeSnapshotMetadata(wire: pb.SnapshotMetadata): SnapshotMetadata {
   if (!wire.configuration) throw new RangeError('a snapshot has no configuration');
   return {
     index: count(wire.index),
@@ -110,15 +110,15 @@ function decodeSnapshotMetadata(wire: pb.SnapshotMetadata.$Properties): Snapshot
   };
 }
 
-function decodeConfiguration(wire: pb.Configuration.$Properties): Configuration {
+function decodeConfiguration(wire: pb.Configuration): Configuration {
   return {
-    voters: (wire.voters ?? []).map(count),
-    ackQuorum: wire.ackQuorum ?? 0,
-    votersOutgoing: (wire.votersOutgoing ?? []).map(count),
-    ackQuorumOutgoing: wire.ackQuorumOutgoing ?? 0,
-    learners: (wire.learners ?? []).map(count),
-    learnersNext: (wire.learnersNext ?? []).map(count),
-    autoLeave: wire.autoLeave ?? false,
+    voters: wire.voters.map(count),
+    ackQuorum: wire.ackQuorum,
+    votersOutgoing: wire.votersOutgoing.map(count),
+    ackQuorumOutgoing: wire.ackQuorumOutgoing,
+    learners: wire.learners.map(count),
+    learnersNext: wire.learnersNext.map(count),
+    autoLeave: wire.autoLeave,
   };
 }
 
@@ -142,7 +142,7 @@ export function decodeConfChange(data: Uint8Array): ConfChange {
   return {
     transition,
     changes: wire.changes.map((single) => {
-      const type = CHANGE_TYPES[single.type ?? 0];
+      const type = CHANGE_TYPES[single.type];
       if (type === undefined) throw new RangeError(`unknown membership change type ${single.type}`);
       return { type, replica: count(single.replicaId) };
     }),

@@ -16,19 +16,19 @@ export function beginningAt(replicas: Iterable<HostedReplica>, key: Uint8Array):
 export function siblingRoutes(
   replica: HostedReplica,
   here: { get(group: GroupId): HostedReplica | undefined },
-): pb.Route.$Properties[] {
+): pb.Route[] {
   const lastSplit = lastSplitOf(replica.meta);
   if (lastSplit === undefined) return [routeOf(replica)];
-  const child = here.get(lastSplit.child ?? 0);
+  const child = here.get(lastSplit.child);
   if (child !== undefined) return [routeOf(replica), routeOf(child)];
   const { rangeVersion } = lastSplit;
   return [
     routeOf(replica),
     {
-      group: lastSplit.child ?? 0,
+      group: lastSplit.child,
       range: lastSplit.range ?? null,
-      epoch: { confVersion: 0, rangeVersion: rangeVersion ?? 0 },
-      replicas: lastSplit.replicas ?? [],
+      epoch: { confVersion: 0, rangeVersion },
+      replicas: lastSplit.replicas,
       leaderReplicaId: 0,
       ackQuorum: replica.meta.configuration.ackQuorum,
     },

@@ -36,7 +36,7 @@ export function encodeSplitEntry(
     node,
     learner,
   }));
-  const split: pb.SplitOrder.$Properties = {
+  const split: pb.SplitOrder = {
     key: order.key,
     child: order.child,
     ...meta.epoch,
@@ -49,8 +49,7 @@ export function encodeSplitEntry(
 /** The only member of the child of a split that deletes keys. A recovery orders such a split if another group has the keys. */
 export const NOWHERE: Member = { replica: 0, node: '', learner: false };
 
-export const deletesKeys = ({ replicas }: pb.SplitOrder.$Properties): boolean =>
-  replicas?.[0]?.nodeId === NOWHERE.node;
+export const deletesKeys = ({ replicas }: pb.SplitOrder): boolean => replicas[0]?.nodeId === NOWHERE.node;
 
 /**
  * Divides the state machine's rows, and returns the write that completes the split. Replace the machine afterwards.
@@ -61,7 +60,7 @@ export function prepareSplit(
   meta: GroupMeta,
   node: string | undefined,
   machine: Pick<TicketMachine, 'split'>,
-  order: pb.SplitOrder.$Properties,
+  order: pb.SplitOrder,
   applied: GroupMeta['applied'],
 ): SplitRequest {
   const { parent, child } = halvesOf(meta, node, order, applied);
@@ -83,15 +82,15 @@ interface Halves {
 function halvesOf(
   meta: GroupMeta,
   node: string | undefined,
-  order: pb.SplitOrder.$Properties,
+  order: pb.SplitOrder,
   applied: GroupMeta['applied'],
 ): Halves {
-  const key = Uint8Array.from(order.key ?? []);
+  const key = Uint8Array.from(order.key);
   const epoch = { ...meta.epoch, rangeVersion: meta.epoch.rangeVersion + 1 };
   const replicas = decodeMembers(order.replicas);
   const range = { start: key, end: meta.range.end };
-  const child = order.child ?? 0;
-  const lastSplit: pb.SplitBirth.$Properties = {
+  const child = order.child;
+  const lastSplit: pb.SplitBirth = {
     child,
     range,
     replicas: encodeMembers(replicas),

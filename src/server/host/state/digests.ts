@@ -25,7 +25,7 @@ interface Compared {
   /** A reopened replica may have different rows, so this record is discarded when the group's replica object changes. */
   readonly replica: HostedReplica;
   readonly tally: DigestTally;
-  last: pb.DigestReport.$Properties | undefined;
+  last: pb.DigestReport | undefined;
   readonly divergedReplicas: Set<ReplicaId>;
 }
 
@@ -39,7 +39,7 @@ export class Digests {
   readonly #groups = new Map<number, Compared>();
   /** The groups with new digests. They are judged at the next tick, so that a replica never halts in the middle of applying. */
   readonly #unjudged = new Set<number>();
-  readonly #unsentReports = new Map<string, pb.DigestReport.$Properties[]>();
+  readonly #unsentReports = new Map<string, pb.DigestReport[]>();
   #nextDisputeDigestMs = 0;
   /** The number of digests computed since the process started. */
   taken = 0;
@@ -72,13 +72,13 @@ export class Digests {
     this.#queueReport(compared);
   }
 
-  received(fromNode: string, reports: readonly pb.DigestReport.$Properties[]): void {
+  received(fromNode: string, reports: readonly pb.DigestReport[]): void {
     for (const report of reports) {
-      const replica = this.node.host.get(report.group ?? 0);
-      const member = replica?.members.get(report.replicaId ?? 0);
+      const replica = this.node.host.get(report.group);
+      const member = replica?.members.get(report.replicaId);
       if (replica === undefined || member?.node !== fromNode || report.format !== ROWS_FORMAT) continue;
-      const digest = { high: report.digestHigh ?? 0, low: report.digestLow ?? 0 };
-      this.#comparisonOf(replica).tally.add(member.replica, report.index ?? 0, digest);
+      const digest = { high: report.digestHigh, low: report.digestLow };
+      this.#comparisonOf(replica).tally.add(member.replica, report.index, digest);
       this.#unjudged.add(replica.group);
     }
   }
@@ -195,8 +195,7 @@ export class Digests {
     const divergence = `replicas of group ${replica.group} have different rows at entry ${verdict.index} (this one differs from replica ${others}), and no majority shows which are correct`;
     if (replica.divergence === undefined) {
       this.differences += 1;
-      const own =
-        last === undefined ? '' : formatDigest({ high: last.digestHigh ?? 0, low: last.digestLow ?? 0 });
+      const own = last === undefined ? '' : formatDigest({ high: last.digestHigh, low: last.digestLow });
       this.node.env.log.error({ group: replica.group, dispute: divergence, digest: own }, 'replicas differ');
     }
     replica.divergence = divergence;

@@ -29,8 +29,8 @@ export class LogReaders {
   constructor(private readonly node: Pick<NodeView, 'env' | 'view'>) {}
 
   /** @throws RailkvError INVALID_REQUEST, or SERVER_BUSY if too many snapshots are being saved */
-  pin(request: pb.LogPins.$Properties): void {
-    const [id, groups, indexes] = [request.snapshot ?? BACKUP, request.groups ?? [], request.indexes ?? []];
+  pin(request: pb.LogPins): void {
+    const [id, groups, indexes] = [request.snapshot, request.groups, request.indexes];
     if (id.length > SNAPSHOT_ID_LENGTH_MAX || groups.length !== indexes.length)
       throw new RailkvError(
         'INVALID_REQUEST',
@@ -62,10 +62,10 @@ export class LogReaders {
     return pin;
   }
 
-  record(report: pb.BackupReport.$Properties): void {
-    const cause = (report.cause ?? '').slice(0, CAUSE_LENGTH_MAX);
-    const damage = (report.damage ?? '').slice(0, CAUSE_LENGTH_MAX);
-    const formerClusters = (report.formerClusters ?? [])
+  record(report: pb.BackupReport): void {
+    const cause = report.cause.slice(0, CAUSE_LENGTH_MAX);
+    const damage = report.damage.slice(0, CAUSE_LENGTH_MAX);
+    const formerClusters = report.formerClusters
       .slice(0, FORMER_CLUSTERS_MAX)
       .map((id) => id.slice(0, CAUSE_LENGTH_MAX));
     this.#report = {

@@ -25,13 +25,13 @@ export class SnapshotExports {
    * @throws RailkvError GROUP_NOT_FOUND, REPLICA_DAMAGED, READ_TOO_OLD, REPLICA_REMOVED
    */
   async *serve(
-    request: pb.PullSnapshotRequest.$Properties,
+    request: pb.PullSnapshotRequest,
     isUrgent = false,
   ): AsyncIterable<pb.SnapshotChunk.$Properties> {
-    const group = request.group ?? 0;
-    const minIndex = request.minIndex ?? 0;
+    const group = request.group;
+    const minIndex = request.minIndex;
     /** The receiving replica, or 0 if the receiver is not a member of the group. */
-    const to = request.replicaId ?? 0;
+    const to = request.replicaId;
     const replica = this.node.host.get(group);
     if (replica === undefined || replica.closed)
       throw new RailkvError('GROUP_NOT_FOUND', `group ${group} has no running replica on this node`);

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { until } from '../../../../test/until.js';
 import type { Clock } from '../../../env/env.js';
 import type { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { Message, SnapshotMetadata } from '../../../raft/message.js';
 import * as outgoing from '../../../raft/outgoing.js';
 import type { NodeStore } from '../../../store/node-store.js';
@@ -51,12 +51,12 @@ function snapshots(
 ) {
   const env = testEnv();
   let chunks = 0;
-  const pull = vi.fn(async function* (): AsyncIterable<pb.SnapshotChunk.$Properties> {
+  const pull = vi.fn(async function* (): AsyncIterable<pb.SnapshotChunk> {
     await meanwhile();
     chunks += 1;
-    yield { header: { group: GROUP, metadata: pulled, range: META.range } };
+    yield new pb.SnapshotChunk({ header: { group: GROUP, metadata: pulled, range: META.range } });
     chunks += 1;
-    yield { footer: { rows: 0, bytes: 0, checksum: 0 } };
+    yield new pb.SnapshotChunk({ footer: { rows: 0, bytes: 0, checksum: 0 } });
   });
   const node = {
     env: { ...env, clock: { ...env.clock, ...clock } },

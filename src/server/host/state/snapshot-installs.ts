@@ -364,7 +364,7 @@ export class SnapshotInstalls {
       if (next.done === true) return;
       const chunk = next.value;
       if (chunk.header) onHeader(chunk);
-      for (const row of chunk.rows ?? []) bytes += (row.key?.length ?? 0) + (row.value?.length ?? 0);
+      for (const row of chunk.rows) bytes += row.key.length + row.value.length;
       this.#stagedBytes.set(group, bytes);
       if (bytes >= nextCheckBytes || chunk.footer) {
         nextCheckBytes = bytes + SPACE_CHECK_BYTES;

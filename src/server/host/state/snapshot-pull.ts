@@ -3,7 +3,7 @@ import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 
-export type Chunk = pb.SnapshotChunk.$Properties;
+export type Chunk = pb.SnapshotChunk;
 
 const STALL_MS = 5_000;
 

@@ -116,9 +116,7 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
  */
 function assertSeated({ classes, presentPlan }: Run): void {
   const firstSegment = Math.max(
-    ...presentPlan.amendments.map(({ stopsReached }, at) =>
-      presentPlan.indexOf((stopsReached ?? 0) - 1, at + 2),
-    ),
+    ...presentPlan.amendments.map(({ stopsReached }, at) => presentPlan.indexOf(stopsReached - 1, at + 2)),
   );
   for (const { displaced } of classes.values())
     if (displaced.some((count, segment) => count > 0 && segment >= firstSegment))

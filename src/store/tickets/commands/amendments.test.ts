@@ -1,6 +1,6 @@
 /** Tests Amend, its pass and its preview on the state machine. reference-model.test.ts tries them against other commands in any order. */
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { runKey } from '../../../proto/keys.js';
 import { TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { hashOfPlan } from '../../../rules/trains/plan-hash.js';
@@ -169,7 +169,8 @@ describe('an amendment', () => {
 
   it('lists the hash of the present plan, which ignores dropped stops, and of the published one', () => {
     const train = new Train();
-    const listed = () => listRuns(train.replica.machine, { line: RUN.line }).runs?.[0];
+    const listed = () =>
+      listRuns(train.replica.machine, new pb.ListRunsRequest({ line: RUN.line })).runs?.[0];
     const published = hashOfPlan(publish().publish ?? {});
     expect(listed()).toMatchObject({ planHash: published, publishedHash: '' });
     train.amend({ stops: without(2) });
@@ -229,7 +230,7 @@ describe('an amendment', () => {
     [{ removeCoaches: [1, 1] }, 'remove_coaches'],
     [{ addCoaches: [second(3, 0, 'A')] }, 'add_coaches[0].rows'],
   ])('%j is malformed in %s', (change, field) => {
-    expect(commandProblem(amend(change))?.field).toBe(field);
+    expect(commandProblem(new pb.Command(amend(change)))?.field).toBe(field);
   });
 
   it('is refused beyond the limit, but the run can still be cancelled', () => {
@@ -356,7 +357,7 @@ describe('sale times', () => {
     const sold = purchase();
     train.send(sold, setSaleTimes({ opensMs: [OPENS_MS] }));
     const refusal = (command: pb.Command.$Properties, nowMs: number) =>
-      train.replica.machine.refusalWithoutLog('ann', command, nowMs);
+      train.replica.machine.refusalWithoutLog('ann', new pb.Command(command), nowMs);
     expect(refusal(purchase(), OPENS_MS - 1)).toMatchObject({
       refusal: { reason: 'NOT_YET_ON_SALE' },
       unrecorded: true,
@@ -385,7 +386,9 @@ it('an entry of format 11 ignores sale times and amendments, and writes the rows
     expect(reasonOf(replica.one(T0 + 1, purchase({ passengers: ['p'] }, { requestId: 'o' })))).toBe('done');
     replica.restart();
     expect(replica.machine.state.rules.indexesRunSummaries).toBe(false);
-    expect(listRuns(replica.machine, { line: RUN.line }).runs).toMatchObject([{ planHash: '' }]);
+    expect(listRuns(replica.machine, new pb.ListRunsRequest({ line: RUN.line })).runs).toMatchObject([
+      { planHash: '' },
+    ]);
     return replica.store.dump();
   };
   expect(rowsAfter({ opensMs: [T0 + MINUTE] })).toEqual(rowsAfter(null));

@@ -29,7 +29,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const { command } = decoded;
   const position = { group: at.group, index: at.index };
   if (command === undefined) return { position, ...refuseUnrecorded('INVALID_REQUEST') };
-  const requestId = command.requestId ?? '';
+  const requestId = command.requestId;
   const kind = kindOf(command) ?? fail('a valid command has no body');
   const home = findHome(at, decoded, command);
   if (home === undefined) return { requestId, position, ...refuseUnrecorded('EPOCH_STALE') };
@@ -53,7 +53,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   if (requestId === '') return { position, ...report(at, decoded.caller, home, command, kind) };
 
   const { hash } = decoded;
-  const notAfterMs = command.notAfterMs ?? 0;
+  const notAfterMs = command.notAfterMs;
   const tooFar = notAfterMs > at.nowMs + NOT_AFTER_AHEAD_MS_MAX;
   // The SDK sets `maybeDone` for every id that it is given, and for its own retries.
   const isGiven = decoded.maybeDone && at.state.rules.keepsOwnIdsForADay;
@@ -115,7 +115,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
 }
 
 /** Returns undefined if this group does not own the key, or if the command was routed with an outdated range version. */
-function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command.$Properties): Home | undefined {
+function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command): Home | undefined {
   const { state } = at;
   const { caller } = decoded;
   if (decoded.rangeVersion !== state.range.rangeVersion) return undefined;
@@ -164,7 +164,7 @@ function isSame(known: RequestRecord, hash: { low: number; high: number }): bool
  * Whether a purchase differs from that of an order only in the indexes of its stops. A caller that repeats its search gets other indexes
  * for the same stations after an amendment has added a stop.
  */
-function isRenumbered(known: RequestRecord, command: pb.Command.$Properties): boolean {
+function isRenumbered(known: RequestRecord, command: pb.Command): boolean {
   if (known.outcome.kind !== 'order' || !command.purchase) return false;
   const { boughtFrom: fromStop, boughtTo: toStop } = known.outcome.order;
   const first = { ...command, purchase: { ...command.purchase, fromStop, toStop } };
@@ -174,7 +174,7 @@ function isRenumbered(known: RequestRecord, command: pb.Command.$Properties): bo
 function execute<Kind extends CommandKind>(
   at: ApplyingCommand,
   home: Home,
-  command: pb.Command.$Properties,
+  command: pb.Command,
   kind: Kind,
 ): Result {
   if (command.purchase && home.kind === 'run') return purchase(at, home.run, command.purchase);
@@ -190,7 +190,7 @@ function report<Kind extends CommandKind>(
   at: Applying,
   caller: string,
   home: Home,
-  command: pb.Command.$Properties,
+  command: pb.Command,
   kind: Kind,
 ): Result {
   const apply = HANDLERS[kind].report;

@@ -62,8 +62,10 @@ describe('a block', () => {
   it('ends at its time, and the leader does not refuse from memory after that', () => {
     const { replica } = new Train();
     replica.one(T0, setBlock({ untilMs: T0 + MINUTE }, { count: 5 }));
-    expect(reasonOf(replica.machine.refusalWithoutLog('ann', purchase(), T0 + MINUTE - 1))).toBe('SOLD_OUT');
-    expect(replica.machine.refusalWithoutLog('ann', purchase(), T0 + MINUTE)).toBeUndefined();
+    expect(
+      reasonOf(replica.machine.refusalWithoutLog('ann', new pb.Command(purchase()), T0 + MINUTE - 1)),
+    ).toBe('SOLD_OUT');
+    expect(replica.machine.refusalWithoutLog('ann', new pb.Command(purchase()), T0 + MINUTE)).toBeUndefined();
     replica.restart();
     expect(replica.machine.nextDeadlineMs()).toBe(T0 + MINUTE);
     replica.apply(replica.machine.expireEntry(T0 + MINUTE));
@@ -78,8 +80,10 @@ describe('a block', () => {
       removeCoaches: [2],
       addCoaches: [{ number: 2, class: 'second', rows: 1, letters: 'BC' }],
     });
-    train.replica.load(() => missingPreview(train.replica.machine, change.amend ?? {}));
-    expect(previewAmend(train.replica.machine, change.amend ?? {}, T0).effects?.reseated?.orders).toBe(1);
+    train.replica.load(() => missingPreview(train.replica.machine, new pb.Amend(change.amend ?? {})));
+    expect(
+      previewAmend(train.replica.machine, new pb.Amend(change.amend ?? {}), T0).effects?.reseated?.orders,
+    ).toBe(1);
     expect(train.run.blocks[0]?.seats).toEqual(['2-1B', '2-2A']);
     train.send(change);
     train.replica.send(T0 + 1);
@@ -136,7 +140,9 @@ describe('a quota', () => {
     train.send(purchase({ passengers: ['a', 'b', 'c', 'd'] }));
     expect([train.seatsLeft(0), train.seatsLeft(1), train.seatsLeft(2)]).toEqual([0, 1, 0]);
     expect(train.run.seatMap?.free).toEqual(['2-2A', '1-1A']);
-    expect(train.replica.machine.refusalWithoutLog('ann', purchase({ from: 1 }), T0)).toBeUndefined();
+    expect(
+      train.replica.machine.refusalWithoutLog('ann', new pb.Command(purchase({ from: 1 })), T0),
+    ).toBeUndefined();
     expect([0, 2, 1, 1].map((from) => train.send(purchase({ from })))).toEqual([
       'SOLD_OUT',
       'SOLD_OUT',

@@ -11,12 +11,7 @@ import { countProblem, nameProblem, type Problem, runProblem } from './field-rul
 import { runNotFound } from './purchase.js';
 import { namedSeats, seatNamesProblem } from './purchase-choices.js';
 
-export function setBlockProblem({
-  run,
-  block,
-  count,
-  release,
-}: pb.SetBlock.$Properties): Problem | undefined {
+export function setBlockProblem({ run, block, count, release }: pb.SetBlock): Problem | undefined {
   const problem = runProblem('run', run) ?? nameProblem('block.name', block?.name);
   if (problem !== undefined || release) return problem;
   const seats = block?.seats ?? [];
@@ -34,7 +29,7 @@ export function setBlockProblem({
   );
 }
 
-export function setBlock(at: Applying, run: Run, command: pb.SetBlock.$Properties): Result {
+export function setBlock(at: Applying, run: Run, command: pb.SetBlock): Result {
   if (run.plan === undefined) return runNotFound(at, run);
   const name = command.block?.name ?? '';
   const known = run.blocks.all.find((block) => block.name === name);
@@ -56,7 +51,7 @@ export function setBlock(at: Applying, run: Run, command: pb.SetBlock.$Propertie
 const refuseField = (field: string, message: string): Result =>
   refuseWith('INVALID_REQUEST', `${field} ${message}`, { field });
 
-function newBlock(run: Run, command: pb.SetBlock.$Properties, nowMs: number): Block | Result {
+function newBlock(run: Run, command: pb.SetBlock, nowMs: number): Block | Result {
   const { block } = command;
   const [className, fromStop, toStop] = [block?.class ?? '', block?.fromStop ?? 0, block?.toStop ?? 0];
   const [quota, untilMs] = [block?.quota ?? false, block?.untilMs ?? 0];
@@ -78,7 +73,7 @@ function newBlock(run: Run, command: pb.SetBlock.$Properties, nowMs: number): Bl
     );
   const seats = block?.seats?.length
     ? namedSeats(inventory, className, block.seats, (seat) => inventory.isFree(seat, fromStop, toStop))
-    : anySeats(inventory, fromStop, toStop, command.count ?? 0);
+    : anySeats(inventory, fromStop, toStop, command.count);
   if (!Array.isArray(seats)) return seats;
   return { name: block?.name ?? '', className, fromStop, toStop, quota, untilMs, seats, sold: [] };
 }

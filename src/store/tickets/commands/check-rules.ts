@@ -5,7 +5,7 @@ import { OPENS_MS_MAX, PASSENGERS_MAX } from '../limits.js';
 import { countProblem, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { reasonProblem } from './life-cycle-rules.js';
 
-export const checkedProblem = (command: pb.Checked.$Properties): Problem | undefined =>
+export const checkedProblem = (command: pb.Checked): Problem | undefined =>
   runProblem('run', command.run) ??
   nameProblem('buyer', command.buyer) ??
   nameProblem('order_id', command.orderId) ??
@@ -13,7 +13,7 @@ export const checkedProblem = (command: pb.Checked.$Properties): Problem | undef
   countProblem('ticket', command.ticket, 0, PASSENGERS_MAX - 1) ??
   countProblem('at_ms', command.atMs, 0, OPENS_MS_MAX);
 
-export const undoCheckProblem = (command: pb.UndoCheck.$Properties): Problem | undefined =>
+export const undoCheckProblem = (command: pb.UndoCheck): Problem | undefined =>
   runProblem('run', command.run) ??
   nameProblem('buyer', command.buyer) ??
   nameProblem('order_id', command.orderId) ??

@@ -42,12 +42,7 @@ export class CommandEntry {
    * @param bytes the encoded command as it was received
    * @param purchase the decoded and validated command if it is a purchase, otherwise undefined
    */
-  add(
-    sender: Sender,
-    bytes: Uint8Array,
-    maybeDone: boolean,
-    purchase: pb.Command.$Properties | undefined,
-  ): void {
+  add(sender: Sender, bytes: Uint8Array, maybeDone: boolean, purchase: pb.Command | undefined): void {
     const { rangeVersion } = this;
     const purchases = this.#purchases;
     const { caller, seller } = sender;
@@ -106,7 +101,7 @@ export interface DecodedEntry {
   readonly migrateKeys: boolean;
   /** Present if the entry sweeps the key tree. `dropFrom` is empty, or the tree key from which it drops tombstones early. */
   readonly sweep: { readonly dropFrom: string } | undefined;
-  readonly split: pb.SplitOrder.$Properties | undefined;
+  readonly split: pb.SplitOrder | undefined;
 }
 
 /** @returns undefined if the data is not a valid CommandEntry. Every replica reaches the same result. */
@@ -143,7 +138,7 @@ export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
 export function inOrder<T>(
   purchases: readonly T[],
   others: readonly T[],
-  places: readonly pb.EnvelopedCommand.$Properties[],
+  places: readonly pb.EnvelopedCommand[],
 ): readonly T[] {
   if (others.length === 0) return purchases;
   const all: T[] = [];
@@ -161,10 +156,10 @@ const NO_HASH: CommandHash = { low: 0, high: 0 };
 
 const CALLER = new RegExp(`^\\P{Cs}{0,${CALLER_LENGTH_MAX}}$`, 'u');
 
-function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): DecodedCommand {
-  const bytes = enveloped.command ?? new Uint8Array();
-  const caller = enveloped.caller ?? '';
-  let command: pb.Command.$Properties | undefined;
+function decodeOne(enveloped: pb.EnvelopedCommand, format: number): DecodedCommand {
+  const bytes = enveloped.command;
+  const caller = enveloped.caller;
+  let command: pb.Command | undefined;
   try {
     command = pb.Command.decode(bytes);
     const isValid =
@@ -177,12 +172,12 @@ function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): 
   return {
     caller,
     rangeVersion: enveloped.epoch?.rangeVersion ?? 0,
-    maybeDone: enveloped.maybeDone ?? false,
-    predatesLinks: enveloped.predatesLinks ?? false,
-    soldBy: enveloped.soldBy ?? '',
-    isConfined: enveloped.isConfined ?? false,
+    maybeDone: enveloped.maybeDone,
+    predatesLinks: enveloped.predatesLinks,
+    soldBy: enveloped.soldBy,
+    isConfined: enveloped.isConfined,
     hash: command?.requestId ? commandHash(bytes) : NO_HASH,
     command,
-    bucket: run === undefined ? undefined : runBucket(run.line ?? '', run.train ?? '', run.date ?? ''),
+    bucket: run === undefined ? undefined : runBucket(run.line, run.train, run.date),
   };
 }

@@ -1,7 +1,7 @@
 /** The validation and the handler of each command. proto/commands.ts has the other half of each row: its roles and its subject. */
 
 import { fail } from '../../../env/invariant.js';
-import type { Bodies, CommandKind } from '../../../proto/commands.js';
+import type { CommandKind, DecodedBodies } from '../../../proto/commands.js';
 import { deletePageProblem, swapExpiryProblem, txnProblem } from '../../../proto/kv-txn.js';
 import type { KeyStore } from '../keys/key-store.js';
 import type { Result } from '../refusals.js';
@@ -81,7 +81,7 @@ const onTicket = <Body>(
     ...(at.state.rules.marksChecks && { isCheck: true }),
   }));
 
-export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
+export const HANDLERS: { readonly [Kind in CommandKind]: Row<DecodedBodies[Kind]> } = {
   purchase: {
     problem: purchaseProblem,
     apply: onRun(purchase),
@@ -127,7 +127,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
 
   publish: {
     problem: (plan) =>
-      runProblem('run', plan.run) ?? planProblem(plan) ?? saleProblem(plan.sale, plan.stops?.length),
+      runProblem('run', plan.run) ?? planProblem(plan) ?? saleProblem(plan.sale, plan.stops.length),
     apply: onRun(publish),
   },
   setSale: {
@@ -154,7 +154,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   kvDeletePage: { problem: deletePageProblem, apply: onKeys(kvDeletePage) },
   kvCompareAndSet: {
     problem: (body) =>
-      body.expectAbsent && (body.expected?.length ?? 0) > 0
+      body.expectAbsent && body.expected.length > 0
         ? { field: 'expected', message: 'must be empty when the key is expected to be absent' }
         : (keyProblem(body.key) ??
           valueProblem('value', body.value) ??

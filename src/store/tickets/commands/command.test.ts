@@ -18,7 +18,7 @@ import { commandKey, commandProblem, decodeCommand, validateCommand } from './co
 /** The field that is refused, or undefined. */
 function refusedField(command: pb.Command.$Properties): string | undefined {
   try {
-    validateCommand(command);
+    validateCommand(new pb.Command(command));
     return undefined;
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
@@ -90,9 +90,11 @@ describe('the routed key', () => {
   it('is that of the run, or of the plain key', () => {
     const run = Buffer.from(runKey(RUN.line, RUN.train, RUN.date));
     for (const command of [publish(), purchase(), setSale(true), follow('cancel', 'o'), getOutcome('x')])
-      expect(Buffer.from(commandKey(command))).toEqual(run);
-    expect(commandKey(plain({ kvDelete: { key: 'k' } }))).toEqual(plainKey('k'));
-    expect(commandKey(plain({ getOutcome: { key: 'k', askedRequestId: 'x' } }))).toEqual(plainKey('k'));
+      expect(Buffer.from(commandKey(new pb.Command(command)))).toEqual(run);
+    expect(commandKey(new pb.Command(plain({ kvDelete: { key: 'k' } })))).toEqual(plainKey('k'));
+    expect(commandKey(new pb.Command(plain({ getOutcome: { key: 'k', askedRequestId: 'x' } })))).toEqual(
+      plainKey('k'),
+    );
   });
 });
 
@@ -111,7 +113,7 @@ describe('a time that cannot be displayed', () => {
     ['day_start_ms', publish({ dayStartMs: 9e15 })],
     ['at_ms', check(1e14)],
   ])('in %s is refused by the leader, but stays valid in an existing entry', (field, command) => {
-    expect([refusedField(command), commandProblem(command)]).toEqual([field, undefined]);
+    expect([refusedField(command), commandProblem(new pb.Command(command))]).toEqual([field, undefined]);
   });
 
   it('does not include an empty time zone, or a check by a device whose clock is an hour ahead', () => {

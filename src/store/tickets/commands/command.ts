@@ -32,7 +32,7 @@ const NEEDLESS_REQUEST_ID: Problem = {
 };
 
 /** Returns the first problem in field order, or undefined. It checks only sizes and formats, and nothing that depends on state. */
-export function commandProblem(command: pb.Command.$Properties): Problem | undefined {
+export function commandProblem(command: pb.Command): Problem | undefined {
   const { requestId, notAfterMs, purchase } = command;
   const kind = kindOf(command);
   const needsId = !!purchase || kind === undefined || COMMANDS[kind].retry !== 'withoutId';
@@ -46,17 +46,15 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
   return bodyProblem(command, kind);
 }
 
-const bodyProblem = <Kind extends CommandKind>(
-  command: pb.Command.$Properties,
-  kind: Kind,
-): Problem | undefined => HANDLERS[kind].problem(bodyOf(command, kind));
+const bodyProblem = <Kind extends CommandKind>(command: pb.Command, kind: Kind): Problem | undefined =>
+  HANDLERS[kind].problem(bodyOf(command, kind));
 
 const invalid = ({ field, message }: Problem): RailkvError =>
   new RailkvError('INVALID_REQUEST', `${field} ${message}`, { metadata: { field } });
 
 /** Decodes and validates a command from a client. @throws RailkvError INVALID_REQUEST, with the field in its metadata */
-export function decodeCommand(bytes: Uint8Array): pb.Command.$Properties {
-  let command: pb.Command.$Properties;
+export function decodeCommand(bytes: Uint8Array): pb.Command {
+  let command: pb.Command;
   try {
     command = pb.Command.decode(bytes);
   } catch (cause) {
@@ -70,7 +68,7 @@ export function decodeCommand(bytes: Uint8Array): pb.Command.$Properties {
 }
 
 /** @throws RailkvError INVALID_REQUEST, the field in its metadata */
-export function validateCommand(command: pb.Command.$Properties): void {
+export function validateCommand(command: pb.Command): void {
   const problem =
     commandProblem(command) ??
     byteOrderMarkProblem(commandRun(command)) ??
@@ -85,7 +83,7 @@ export function validateCommand(command: pb.Command.$Properties): void {
  * confuse the name with another one and halt. Only the leader checks this, before proposing, because a new check at apply time
  * would make old and new replicas treat the same entry differently.
  */
-function byteOrderMarkProblem(run: pb.RunKey.$Properties | undefined): Problem | undefined {
+function byteOrderMarkProblem(run: pb.RunKey | undefined): Problem | undefined {
   const message = 'must not begin with a byte order mark (U+FEFF): remove that character';
   if (run?.line?.startsWith('\ufeff')) return { field: 'run.line', message };
   return run?.train?.startsWith('\ufeff') ? { field: 'run.train', message } : undefined;
@@ -97,7 +95,7 @@ function byteOrderMarkProblem(run: pb.RunKey.$Properties | undefined): Problem |
  * @param nowMs must not be earlier than the group's effective time
  * @throws RailkvError INVALID_REQUEST, with the field in its metadata
  */
-export function checkAskedNotAfter({ getOutcome }: pb.Command.$Properties, nowMs: number): void {
+export function checkAskedNotAfter({ getOutcome }: pb.Command, nowMs: number): void {
   if ((getOutcome?.askedNotAfterMs ?? 0) <= nowMs + NOT_AFTER_AHEAD_MS_MAX) return;
   throw invalid({
     field: 'asked_not_after_ms',
@@ -113,9 +111,9 @@ export function refuseProblem(problem: Problem | undefined): void {
 const sharedRunKey = memoiseLastRun(runKey);
 
 /** The key by which a valid command is routed to its group. */
-export function commandKey(command: pb.Command.$Properties): Uint8Array {
+export function commandKey(command: pb.Command): Uint8Array {
   const run = commandRun(command);
-  if (run !== undefined) return sharedRunKey(run.line ?? '', run.train ?? '', run.date ?? '');
+  if (run !== undefined) return sharedRunKey(run.line, run.train, run.date);
   return plainKey(commandPlainKey(command) ?? '');
 }
 
@@ -131,7 +129,7 @@ export interface DecodedCommand {
   readonly isConfined: boolean;
   readonly hash: CommandHash;
   /** Undefined if the command is invalid. */
-  readonly command: pb.Command.$Properties | undefined;
+  readonly command: pb.Command | undefined;
   /** The bucket of the command's run. Undefined for a command on a plain key. */
   readonly bucket: BucketId | undefined;
 }

@@ -4,7 +4,7 @@
  */
 
 import { fail } from '../../../env/invariant.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { usesLinks } from '../../../rules/orders/order-links.js';
 import { requestRow } from '../buckets.js';
 import { HELD, type Order, orderState } from '../orders/order.js';
@@ -52,17 +52,22 @@ export function correctionSeatsFor(
   { state }: ApplyingCommand,
   run: Run,
   old: Order,
-  wanted: pb.Purchase.$Properties,
+  wanted: pb.Purchase,
 ): number[] | Result {
-  const [className, fromStop, toStop] = [wanted.class ?? '', wanted.fromStop ?? 0, wanted.toStop ?? 0];
-  const passengers = wanted.passengers ?? [];
+  const [className, fromStop, toStop] = [wanted.class, wanted.fromStop, wanted.toStop];
+  const passengers = wanted.passengers;
   const { inventory, blocks } = classWithout(run, className, old);
   const quota = (): readonly number[] => blocks.quotaSeats(className, fromStop, toStop);
-  const choose = (party: pb.Passenger.$Properties[], company: Company | undefined): number[] | Result =>
-    seatsFor(inventory, quota(), { class: className, fromStop, toStop, passengers: party }, company);
+  const choose = (party: pb.Passenger[], company: Company | undefined): number[] | Result =>
+    seatsFor(
+      inventory,
+      quota(),
+      new pb.Purchase({ class: className, fromStop, toStop, passengers: party }),
+      company,
+    );
   if (old.className !== className || passengers[0]?.seat) return choose(passengers, companyOf(state.rules));
 
-  const suits = (seat: number, { preference }: pb.Passenger.$Properties): boolean =>
+  const suits = (seat: number, { preference }: pb.Passenger): boolean =>
     !preference || (inventory.layout.kind[seat]! & (preference === 'window' ? WINDOW : AISLE)) !== 0;
   const take = (seat: number): number => {
     blocks.sell({ className, fromStop, toStop }, [seat]);
@@ -91,8 +96,8 @@ export function correctionSeatsFor(
 }
 
 /** The old seat of each passenger. New passengers, such as one with a corrected id, get the seats of those who have left, in order. */
-function inheritedSeats(old: Order, passengers: readonly pb.Passenger.$Properties[]): (number | undefined)[] {
-  const ids = passengers.map(({ passengerId }) => passengerId ?? '');
+function inheritedSeats(old: Order, passengers: readonly pb.Passenger[]): (number | undefined)[] {
+  const ids = passengers.map(({ passengerId }) => passengerId);
   const vacated = old.seats.filter((_, ticket) => !ids.includes(old.passengers[ticket]!));
   return ids.map((id) => old.seats[old.passengers.indexOf(id)] ?? vacated.shift());
 }

@@ -14,12 +14,12 @@ import { findOrder, isRecord, refuseHold, show } from './order-commands.js';
 import { aboutOrder, refuseStep } from './order-refusals.js';
 import { changed, hasPrice } from './order-steps.js';
 
-export function extendHold(at: ApplyingCommand, run: Run, command: pb.ExtendHold.$Properties): Result {
+export function extendHold(at: ApplyingCommand, run: Run, command: pb.ExtendHold): Result {
   const record = findOrder(at, at.caller, run, command.order);
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
   at.state.noteDue(run); // If this entry has set the group's time back, the hold must restart before it is extended.
-  const untilMs = at.nowMs + (command.holdMs ?? 0);
+  const untilMs = at.nowMs + command.holdMs;
   const refused = refuseExtension(at, run, record, untilMs);
   if (refused !== undefined) return aboutOrder(at, record, refused);
   if (untilMs > order.deadlineMs) {

@@ -51,12 +51,9 @@ export function nameProblem(field: string, text: string | null | undefined): Pro
 
 const isRun = memoiseLastRun((line, train, date) => isName(line) && isName(train) && isDate(date));
 
-export function runProblem(
-  field: string,
-  run: pb.RunKey.$Properties | null | undefined,
-): Problem | undefined {
+export function runProblem(field: string, run: pb.RunKey | null | undefined): Problem | undefined {
   if (!run) return { field, message: 'is missing' };
-  if (isRun(run.line ?? '', run.train ?? '', run.date ?? '')) return undefined;
+  if (isRun(run.line, run.train, run.date)) return undefined;
   if (!isName(run.line)) return nameProblem(`${field}.line`, run.line);
   if (!isName(run.train)) return nameProblem(`${field}.train`, run.train);
   return { field: `${field}.date`, message: 'must be a date such as 2026-12-01' };
@@ -70,7 +67,7 @@ export function requestIdProblem(field: string, text: Maybe<string>): Problem | 
   return { field, message: 'must be 1 to 64 printable ASCII characters without spaces' };
 }
 
-export function orderProblem(order: Maybe<pb.OrderRef.$Properties>): Problem | undefined {
+export function orderProblem(order: Maybe<pb.OrderRef>): Problem | undefined {
   if (!order) return { field: 'order', message: 'is missing' };
   return runProblem('order.run', order.run) ?? requestIdProblem('order.order_id', order.orderId);
 }

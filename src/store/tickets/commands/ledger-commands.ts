@@ -37,19 +37,14 @@ type Note<Body> = (at: Applying, run: Run, record: OrderRecord, body: Body) => R
 
 /** Makes the handler of a command that reports on an order. */
 export const onOrder =
-  <Body extends { readonly order?: pb.OrderRef.$Properties | null }>(note: Note<Body>) =>
+  <Body extends { readonly order?: pb.OrderRef | null }>(note: Note<Body>) =>
   (at: Applying, caller: string, run: Run, body: Body): Result => {
     const record = findOrder(at, caller, run, body.order);
     if (!isRecord(record)) return record;
     return note(at, run, record, body) ?? (at.needsAnswers ? show(run, record) : {});
   };
 
-export function noteUnpaid(
-  at: Applying,
-  run: Run,
-  record: OrderRecord,
-  { payment }: pb.Unpaid.$Properties,
-): undefined {
+export function noteUnpaid(at: Applying, run: Run, record: OrderRecord, { payment }: pb.Unpaid): undefined {
   if (isOwnPayment(record.outcome.order, payment)) follow(at, run, record, 'Unpaid');
 }
 
@@ -74,14 +69,14 @@ export function noteOpen(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  opened: pb.OpenPayment.$Properties,
+  opened: pb.OpenPayment,
 ): Result | undefined {
   const { order } = record.outcome;
   const refused = order.money?.state === DUE ? refuseHold(at, run, order) : refuseSecondary(order);
   if (refused !== undefined) return refused;
   const done = follow(at, run, record, 'OpenPayment');
   if (typeof done === 'object') return done;
-  if (done) (order.money ?? fail('a payment of an order without a price')).payment = opened.payment ?? '';
+  if (done) (order.money ?? fail('a payment of an order without a price')).payment = opened.payment;
   return undefined;
 }
 
@@ -89,14 +84,9 @@ export function noteOpen(
  * Records received money. It either pays for the tickets or becomes a refund record, and is rejected only if the order has too
  * many refund records. If the same payment is reported again, only the amount above what is already recorded for it counts.
  */
-export function notePaid(
-  at: Applying,
-  run: Run,
-  record: OrderRecord,
-  paid: pb.Paid.$Properties,
-): Result | undefined {
+export function notePaid(at: Applying, run: Run, record: OrderRecord, paid: pb.Paid): Result | undefined {
   const { order } = record.outcome;
-  const { payment = '', amount = 0, currency = '' } = paid as pb.Paid;
+  const { payment, amount, currency } = paid as pb.Paid;
   const replaced = exchangedOrder(at, run, record.caller, order);
   if (replaced !== undefined) catchUp(at, run, replaced);
   const money = order.money ?? priceOf(currency, []);
@@ -131,9 +121,9 @@ export function noteMoneyBack(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  said: pb.MoneyBack.$Properties,
+  said: pb.MoneyBack,
 ): Result | undefined {
-  const debt = record.outcome.order.money?.debts[(said.debt ?? 0) - 1];
+  const debt = record.outcome.order.money?.debts[said.debt - 1];
   if (debt === undefined) return refuse('DEBT_NOT_FOUND');
   if (said.note) {
     if (!needsOperator(debt)) return undefined;
@@ -141,8 +131,8 @@ export function noteMoneyBack(
     changed(at, run, record);
     return undefined;
   }
-  const refund = said.refund ?? '';
-  const failure = cut(said.failure ?? '');
+  const refund = said.refund;
+  const failure = cut(said.failure);
   const isSame = debt.refund === refund;
   const isNew =
     debt.state === OWED || (failure === '' ? debt.state === FAILED && !(isSame && refund !== '') : isSame);
@@ -160,11 +150,11 @@ export function noteTold(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  { revision, failure }: pb.Told.$Properties,
+  { revision, failure }: pb.Told,
 ): Result | undefined {
   const { history } = record.outcome.order;
-  if (history === undefined || (revision ?? 0) > history.changes.length) return refuse('CHANGE_NOT_FOUND');
-  if (recordDelivery(history, revision ?? 0, cut(failure ?? ''), at.state.rules.recordsFailingChannels))
+  if (history === undefined || revision > history.changes.length) return refuse('CHANGE_NOT_FOUND');
+  if (recordDelivery(history, revision, cut(failure), at.state.rules.recordsFailingChannels))
     changed(at, run, record);
   return undefined;
 }

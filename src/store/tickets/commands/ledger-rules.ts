@@ -15,12 +15,8 @@ const currencyProblem = (currency: string | null | undefined, field = 'currency'
     ? undefined
     : { field, message: 'must be three capital letters, such as CNY' };
 
-export function externalProblem({
-  reference,
-  amount,
-  currency,
-}: pb.ExternalSale.$Properties): Problem | undefined {
-  if (!EXTERNAL_REFERENCE.test(reference ?? ''))
+export function externalProblem({ reference, amount, currency }: pb.ExternalSale): Problem | undefined {
+  if (!EXTERNAL_REFERENCE.test(reference))
     return {
       field: 'external.reference',
       message: `must be 1 to ${EXTERNAL_REFERENCE_LENGTH_MAX} printable characters`,
@@ -31,10 +27,10 @@ export function externalProblem({
 }
 
 /** Checks that the fares, the currency, the refund terms and the hold time of a purchase are consistent. */
-export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
+export function priceProblem(purchase: pb.Purchase): Problem | undefined {
   const { fares, currency, passengers, holdMs } = purchase;
-  const count = fares?.length ?? 0;
-  if ((purchase.refundTerms?.length ?? 0) > (count === 0 ? 0 : REFUND_TERMS_BYTES_MAX))
+  const count = fares.length;
+  if (purchase.refundTerms.length > (count === 0 ? 0 : REFUND_TERMS_BYTES_MAX))
     return {
       field: 'refund_terms',
       message: `must be at most ${REFUND_TERMS_BYTES_MAX} bytes, and empty if there are no fares`,
@@ -43,10 +39,10 @@ export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undef
     return currency
       ? { field: 'fares', message: 'must have one fare for each passenger if a currency is given' }
       : undefined;
-  if (count !== passengers?.length)
+  if (count !== passengers.length)
     return { field: 'fares', message: 'must have one fare for each passenger' };
   let sum = 0;
-  for (const fare of fares ?? []) {
+  for (const fare of fares) {
     const problem = countProblem('fares', fare, 0, AMOUNT_MAX);
     if (problem !== undefined) return problem;
     sum += fare;
@@ -79,11 +75,11 @@ export function paymentProblem(payment: string | null | undefined): Problem | un
   return { field: 'payment', message };
 }
 
-export const paidProblem = ({ payment, amount, currency }: pb.Paid.$Properties): Problem | undefined =>
+export const paidProblem = ({ payment, amount, currency }: pb.Paid): Problem | undefined =>
   paymentProblem(payment) ?? countProblem('amount', amount, 1, AMOUNT_MAX) ?? currencyProblem(currency);
 
-export function moneyBackProblem({ debt, refund, note }: pb.MoneyBack.$Properties): Problem | undefined {
-  if ((note?.length ?? 0) > NOTE_LENGTH_MAX)
+export function moneyBackProblem({ debt, refund, note }: pb.MoneyBack): Problem | undefined {
+  if (note.length > NOTE_LENGTH_MAX)
     return { field: 'note', message: `must have at most ${NOTE_LENGTH_MAX} characters` };
   const problem = countProblem('debt', debt, 1, NUMBER_MAX);
   if (problem !== undefined || !refund) return problem;
@@ -92,5 +88,5 @@ export function moneyBackProblem({ debt, refund, note }: pb.MoneyBack.$Propertie
   );
 }
 
-export const toldProblem = ({ revision }: pb.Told.$Properties): Problem | undefined =>
+export const toldProblem = ({ revision }: pb.Told): Problem | undefined =>
   countProblem('revision', revision, 1, NUMBER_MAX);

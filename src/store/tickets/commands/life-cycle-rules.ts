@@ -23,10 +23,7 @@ export const reasonProblem = (reason: string | null | undefined): Problem | unde
   REASON.test(reason ?? '') ? undefined : REASON_PROBLEM;
 
 /** @param stops the number of stops of the run, if it is known */
-export function saleProblem(
-  sale: pb.SaleTimes.$Properties | null | undefined,
-  stops?: number,
-): Problem | undefined {
+export function saleProblem(sale: pb.SaleTimes | null | undefined, stops?: number): Problem | undefined {
   const opens = sale?.opensMs ?? [];
   if (opens.length > STOPS_MAX || (opens.length > 1 && opens.length !== (stops ?? opens.length)))
     return {
@@ -38,13 +35,13 @@ export function saleProblem(
   return countProblem('sale.closes_before_s', sale?.closesBeforeS, 0, STOP_TIME_S_MAX);
 }
 
-export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
+export function amendProblem(amend: pb.Amend): Problem | undefined {
   const problem =
     runProblem('run', amend.run) ?? countProblem('since_ms', amend.sinceMs, 0, Number.MAX_SAFE_INTEGER);
   if (problem !== undefined) return problem;
-  const [stops, added, removed] = [amend.stops ?? [], amend.addCoaches ?? [], amend.removeCoaches ?? []];
+  const [stops, added, removed] = [amend.stops, amend.addCoaches, amend.removeCoaches];
   const isEmpty = stops.length + added.length + removed.length === 0;
-  const released = amend.releaseBlocks ?? [];
+  const released = amend.releaseBlocks;
   if (released.length > (isEmpty ? 0 : BLOCKS_MAX) || !released.every(isName))
     return {
       field: 'release_blocks',
@@ -55,7 +52,7 @@ export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
     const message = 'must be at least 2, needs since_ms, and cannot be combined with a change';
     return isValid ? undefined : { field: 'backdated_version', message };
   }
-  if (!REASON.test(amend.reason ?? '')) return REASON_PROBLEM;
+  if (!REASON.test(amend.reason)) return REASON_PROBLEM;
   if (amend.cancel)
     return isEmpty ? undefined : { field: 'cancel', message: 'cannot be combined with stops or coaches' };
   if (isEmpty) return { field: 'stops', message: 'must be given unless coaches are added or removed' };
@@ -69,21 +66,16 @@ export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
   );
 }
 
-export function suspendProblem({
-  run,
-  action,
-  reason,
-  sinceMs,
-}: pb.Suspend.$Properties): Problem | undefined {
+export function suspendProblem({ run, action, reason, sinceMs }: pb.Suspend): Problem | undefined {
   if (!action || action > pb.Suspend.Action.ACTION_LIFT || action < 0)
     return { field: 'action', message: 'must be ACTION_SUSPEND, ACTION_RESUME or ACTION_LIFT' };
-  if (action === pb.Suspend.Action.ACTION_SUSPEND && !REASON.test(reason ?? '')) return REASON_PROBLEM;
+  if (action === pb.Suspend.Action.ACTION_SUSPEND && !REASON.test(reason)) return REASON_PROBLEM;
   return runProblem('run', run) ?? countProblem('since_ms', sinceMs, 0, Number.MAX_SAFE_INTEGER);
 }
 
-export function runningProblem({ run, delays }: pb.SetRunning.$Properties): Problem | undefined {
+export function runningProblem({ run, delays }: pb.SetRunning): Problem | undefined {
   if (!delays) return { field: 'delays', message: 'is missing' };
-  const [arrivalS, departureS] = [delays.arrivalS ?? [], delays.departureS ?? []];
+  const [arrivalS, departureS] = [delays.arrivalS, delays.departureS];
   if (arrivalS.length > STOPS_MAX || arrivalS.length !== departureS.length)
     return { field: 'delays', message: 'must have an arrival and a departure for each stop, or none' };
   if ([...arrivalS, ...departureS].some((delayS) => delayS > DELAY_S_MAX))

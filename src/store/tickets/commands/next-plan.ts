@@ -1,6 +1,6 @@
 /** Works out the plan that an Amend command gives a run, or why the command is refused. It changes nothing. */
 
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
 import { timedRun } from '../delays.js';
 import type { GroupRules } from '../group-rules.js';
@@ -44,7 +44,7 @@ const closesStop = (plan: RunPlan, next: RunPlan): boolean =>
 export function nextPlan(
   run: Run,
   plan: RunPlan,
-  amend: pb.Amend.$Properties,
+  amend: pb.Amend,
   nowMs: number,
   { datesAmendments, insertsStops, needsTimeAfterDeparture }: GroupRules,
 ): RunPlan | Result {
@@ -69,34 +69,37 @@ export function nextPlan(
       : invalid(
           `no amendment created version ${amend.backdatedVersion}: the plan has version ${plan.version}`,
         );
-  const amended = (change: pb.AmendmentRow.$Properties): RunPlan => {
-    const row = { ...change, reason: amend.reason ?? '', atMs: nowMs };
+  const amended = (change: pb.AmendmentRow): RunPlan => {
+    const row = { ...change, reason: amend.reason, atMs: nowMs };
     if (datesAmendments)
-      return plan.amended({ ...row, ...dated(sinceMs, plan, run.delays, plan.amended(change)) });
+      return plan.amended(
+        new pb.AmendmentRow({ ...row, ...dated(sinceMs, plan, run.delays, plan.amended(change)) }),
+      );
     const own = undated(sinceMs, plan, run.delays, plan.amended(change));
     // A cancellation may interrupt the adjustment of orders to the previous amendment. It then uses the train's position at that
     // amendment, so that orders which still await their refund are not skipped as journeys that have ended since.
     const progress = run.isAdjusting && plan.progress.stopsReached < own.stopsReached ? plan.progress : own;
-    return plan.amended({ ...row, ...progress });
+    return plan.amended(new pb.AmendmentRow({ ...row, ...progress }));
   };
   // A cancellation is allowed even while orders are being adjusted to the previous amendment, because it ends every unfinished
   // journey.
   const undatedRefusal = needsTimeAfterDeparture && !amend.sinceMs ? refuseUndated(run, nowMs) : undefined;
-  if (amend.cancel) return (run.suspension ? undefined : undatedRefusal) ?? amended({ cancel: true });
+  if (amend.cancel)
+    return (run.suspension ? undefined : undatedRefusal) ?? amended(new pb.AmendmentRow({ cancel: true }));
   if (run.isAdjusting) return refuseChanging();
 
-  const block = amend.releaseBlocks?.find((name) => !run.blocks.all.some((each) => each.name === name));
+  const block = amend.releaseBlocks.find((name) => !run.blocks.all.some((each) => each.name === name));
   if (block !== undefined) return refuseWith('BLOCK_NOT_FOUND', `the run has no block ${block}`, { block });
   const route = nextStops(run, keepingName(stopsOf(amend.stops), plan), insertsStops);
   if (typeof route === 'string') return invalid(route);
   const coaches = nextCoaches(plan, amend);
   if (!Array.isArray(coaches)) return coaches;
-  const next = amended({ ...route, coaches });
+  const next = amended(new pb.AmendmentRow({ ...route, coaches }));
   if (next.hash !== plan.hash)
     return refuseLimits(next) ?? (closesStop(plan, next) ? undatedRefusal : undefined) ?? next;
   // The command repeats the latest amendment of its kind, so its only news can be an earlier time.
   const kind = route.stops.length > 0 ? 'stops' : 'coaches';
-  return backdate(plan.amendments.findLastIndex((each) => each[kind]?.length) + 2);
+  return backdate(plan.amendments.findLastIndex((each) => each[kind].length) + 2);
 }
 
 /** Stops without a train name get the run's, because tickets show it, and older programs cannot send it. */
@@ -110,16 +113,16 @@ const keepingName = (given: readonly Stop[], { stops }: RunPlan): Stop[] =>
 export const isPlan = (found: RunPlan | Result): found is RunPlan => found instanceof RunPlan;
 
 /** @returns all coaches of the amended plan, or none if they do not change */
-function nextCoaches(plan: RunPlan, amend: pb.Amend.$Properties): pb.Coach.$Properties[] | Result {
-  const [added, removed] = [amend.addCoaches ?? [], amend.removeCoaches ?? []];
+function nextCoaches(plan: RunPlan, amend: pb.Amend): pb.Coach[] | Result {
+  const [added, removed] = [amend.addCoaches, amend.removeCoaches];
   if (added.length + removed.length === 0) return [];
-  const numbers = plan.coaches.map(({ number }) => number ?? 0);
+  const numbers = plan.coaches.map(({ number }) => number);
   const unknown = removed.find((number) => !numbers.includes(number));
   if (unknown !== undefined)
     return refuseWith('COACH_NOT_FOUND', `the run has no coach ${unknown}: it has ${numbers.join(', ')}`, {
       coach: String(unknown),
     });
-  const kept = plan.coaches.filter(({ number }) => !removed.includes(number ?? 0));
+  const kept = plan.coaches.filter(({ number }) => !removed.includes(number));
   const twice = added.find(({ number }) => kept.some((coach) => coach.number === number));
   if (twice !== undefined)
     return invalid(`the run already has a coach ${twice.number}: to swap it, also remove that coach`);

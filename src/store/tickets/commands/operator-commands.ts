@@ -17,13 +17,14 @@ import { runNotFound } from './purchase.js';
  * Publishes a run. If the run exists, the command succeeds without a change if its plan equals the original or the current plan,
  * and is rejected otherwise.
  */
-export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Publish.$Properties): Result {
+export function publish(at: ApplyingCommand, run: Run, command: pb.Publish): Result {
+  const plan = new pb.Publish({ ...command, sale: null });
   if (run.plan !== undefined) {
     const isKnown = run.plan.sameAs(plan) || (run.plan.version > 1 && run.plan.hash === hashOfPlan(plan));
     return isKnown ? {} : refuse('RUN_EXISTS');
   }
   run.publish(plan);
-  run.setSaleTimes(saleTimesOf(sale));
+  run.setSaleTimes(saleTimesOf(command.sale));
   at.state.onSaleTimes?.(run);
   at.state.groupLines.add(run.line);
   at.state.setDue(run, undefined); // cancels the clean-up that is scheduled for an unpublished run
@@ -33,11 +34,11 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
 }
 
 /** Changes the plan immediately. The orders are adjusted by the following entries: see `amendment-pass.ts`. */
-export function amend(at: ApplyingCommand, run: Run, command: pb.Amend.$Properties): Result {
+export function amend(at: ApplyingCommand, run: Run, command: pb.Amend): Result {
   if (run.plan === undefined) return runNotFound(at, run);
   const next = nextPlan(run, run.plan, command, at.nowMs, at.state.rules);
   if (!isPlan(next)) return next;
-  const released = run.blocks.all.filter(({ name }) => command.releaseBlocks?.includes(name));
+  const released = run.blocks.all.filter(({ name }) => command.releaseBlocks.includes(name));
   for (const block of released) run.blocks.end(block);
   if (next !== run.plan) changePlan(at, run, next);
   else if (released.length > 0) at.state.noteDue(run);
@@ -89,10 +90,10 @@ function summaryOf({ presentPlan: plan, suspension, isSuspensionLifted }: Run): 
   };
 }
 
-export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale.$Properties): Result {
+export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale): Result {
   if (run.plan === undefined) return runNotFound(at, run);
   if (command.sale) return setSaleTimes(at, run, command.sale);
-  const open = command.open ?? false;
+  const open = command.open;
   if (open !== run.closed) return {};
   run.setSale(open);
   at.state.runs.touch(run);
@@ -101,7 +102,7 @@ export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale.$Prop
   return {};
 }
 
-function setSaleTimes(at: ApplyingCommand, run: Run, sale: pb.SaleTimes.$Properties): Result {
+function setSaleTimes(at: ApplyingCommand, run: Run, sale: pb.SaleTimes): Result {
   const problem = saleProblem(sale, run.presentPlan.stops.length);
   if (problem !== undefined)
     return refuseWith('INVALID_REQUEST', `${problem.field} ${problem.message}`, { field: problem.field });

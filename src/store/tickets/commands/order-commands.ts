@@ -26,7 +26,7 @@ export function findOrder(
   at: Applying,
   caller: string,
   run: Run,
-  ref: pb.OrderRef.$Properties | null | undefined,
+  ref: pb.OrderRef | null | undefined,
 ): OrderRecord | Result {
   if (run.plan === undefined) return runNotFound(at, run);
   const record = run.requests.get(requestRow(caller, ref?.orderId ?? ''));
@@ -54,11 +54,7 @@ export function refuseSecondary(order: Order): Result | undefined {
 }
 
 /** Refuses a command of a program older than `LINKS_ENTRY_FORMAT` if its order is linked or may wait. A newer program may repeat the command. */
-export function refuseOldSender(
-  run: Run,
-  caller: string,
-  command: pb.Command.$Properties,
-): Result | undefined {
+export function refuseOldSender(run: Run, caller: string, command: pb.Command): Result | undefined {
   const record = run.requests.get(requestRow(caller, commandOrderId(command) ?? ''));
   if (!isOrder(record) || !usesLinks(record.outcome.order)) return undefined;
   const message =
@@ -80,7 +76,7 @@ export function refuseHold(at: Applying, run: Run, order: Order): Result | undef
 export function endHold(
   at: ApplyingCommand,
   run: Run,
-  { order: ref, external }: pb.Confirm.$Properties,
+  { order: ref, external }: pb.Confirm,
   on: 'Confirm' | 'Cancel',
 ): Result {
   const record = findOrder(at, at.caller, run, ref);
@@ -101,21 +97,16 @@ export function endHold(
   return show(run, record);
 }
 
-export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Properties): Result {
+export function refund(at: ApplyingCommand, run: Run, command: pb.Refund): Result {
   const record = findOrder(at, at.caller, run, command.order);
   return isRecord(record) ? aboutOrder(at, record, refundOrder(at, run, record, command)) : record;
 }
 
-function refundOrder(
-  at: ApplyingCommand,
-  run: Run,
-  record: OrderRecord,
-  command: pb.Refund.$Properties,
-): Result {
+function refundOrder(at: ApplyingCommand, run: Run, record: OrderRecord, command: pb.Refund): Result {
   const { order } = record.outcome;
   const step = transitionFor(order, orderState(order), 'Refund');
   if (typeof step === 'string') return refuseStep(at, run, order, step);
-  const named = command.passengerIds ?? [];
+  const named = command.passengerIds;
   const tickets: number[] = [];
   for (const [ticket, ticketState] of order.states.entries())
     if (ticketState === SOLD && named.length === 0) tickets.push(ticket);
@@ -159,14 +150,14 @@ function oweFor(
   at: Applying,
   order: Order,
   tickets: readonly number[],
-  { owed, waiver }: pb.Refund.$Properties,
+  { owed, waiver }: pb.Refund,
 ): Result | undefined {
   const { money } = order;
   const paid = money?.state === PAID ? sumOf(tickets.map((ticket) => money.fares[ticket] ?? 0)) : 0;
   if ((owed ?? 0) > paid) return refuse('REFUND_TOO_HIGH', { paid: String(paid) });
   if (money?.state !== PAID) return undefined;
   if (typeof owed !== 'number') return refuse('QUOTE_REQUIRED');
-  refundTickets(at, order, tickets, { amount: owed, fee: paid - owed, waiver: waiver ?? '' });
+  refundTickets(at, order, tickets, { amount: owed, fee: paid - owed, waiver });
   requestFeeRefund(at, order, waiver);
   return undefined;
 }

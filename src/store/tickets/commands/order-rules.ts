@@ -21,7 +21,7 @@ function repeats(values: readonly string[]): boolean {
   return new Set(values).size !== values.length;
 }
 
-export function passengersProblem(passengers: readonly pb.Passenger.$Properties[]): Problem | undefined {
+export function passengersProblem(passengers: readonly pb.Passenger[]): Problem | undefined {
   if (passengers.length < 1 || passengers.length > PASSENGERS_MAX)
     return { field: 'passengers', message: `must be 1 to ${PASSENGERS_MAX}` };
   for (const [at, { passengerId, preference }] of passengers.entries()) {
@@ -29,12 +29,12 @@ export function passengersProblem(passengers: readonly pb.Passenger.$Properties[
     if (preference && preference !== 'window' && preference !== 'aisle')
       return { field: `passengers[${at}].preference`, message: 'must be empty, window or aisle' };
   }
-  if (passengers.length > 1 && repeats(passengers.map((passenger) => passenger.passengerId ?? '')))
+  if (passengers.length > 1 && repeats(passengers.map((passenger) => passenger.passengerId)))
     return { field: 'passengers', message: 'must not name a passenger twice' };
   return passengers.some(hasChoice) ? choicesProblem(passengers) : undefined;
 }
 
-export function journeyProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
+export function journeyProblem(purchase: pb.Purchase): Problem | undefined {
   return (
     runProblem('run', purchase.run) ??
     countProblem('from_stop', purchase.fromStop, 0, STOPS_MAX - 1) ??
@@ -45,10 +45,10 @@ export function journeyProblem(purchase: pb.Purchase.$Properties): Problem | und
   );
 }
 
-export const purchaseProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
+export const purchaseProblem = (purchase: pb.Purchase): Problem | undefined =>
   journeyProblem(purchase) ??
   termsProblem(purchase) ??
-  passengersProblem(purchase.passengers ?? []) ??
+  passengersProblem(purchase.passengers) ??
   (purchase.corrects ? correctionProblem(purchase) : undefined) ??
   (usesLinks(purchase) ? linksProblem(purchase) : undefined) ??
   (purchase.external ? (purchase.currency ? TWO_PRICES : externalProblem(purchase.external)) : undefined);
@@ -58,32 +58,32 @@ const TWO_PRICES: Problem = {
   message: 'must be absent if there are fares, because railkv then takes the payment',
 };
 
-export const confirmProblem = ({ order, external }: pb.Confirm.$Properties): Problem | undefined =>
+export const confirmProblem = ({ order, external }: pb.Confirm): Problem | undefined =>
   orderProblem(order) ?? (external ? externalProblem(external) : undefined);
 
-export const extensionProblem = ({ order, holdMs }: pb.ExtendHold.$Properties): Problem | undefined =>
+export const extensionProblem = ({ order, holdMs }: pb.ExtendHold): Problem | undefined =>
   orderProblem(order) ?? countProblem('hold_ms', holdMs, 1, HOLD_MS_MAX);
 
-const correctionProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
+const correctionProblem = (purchase: pb.Purchase): Problem | undefined =>
   usesLinks(purchase)
     ? { field: 'corrects', message: 'must be empty if the order has links or waits for seats' }
     : requestIdProblem('corrects', purchase.corrects);
 
-const termsProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
+const termsProblem = (purchase: pb.Purchase): Problem | undefined =>
   countProblem('hold_ms', purchase.holdMs, 0, HOLD_MS_MAX) ?? priceProblem(purchase);
 
 /** The remaining checks for a purchase whose journey and names are known to be valid. */
-export function partyProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
+export function partyProblem(purchase: pb.Purchase): Problem | undefined {
   const { passengers, holdMs, currency } = purchase;
   if (holdMs || currency) {
     const problem = termsProblem(purchase);
     if (problem !== undefined) return problem;
   }
-  return (passengers?.length ?? 0) > 1 ? passengersProblem(passengers ?? []) : undefined;
+  return passengers.length > 1 ? passengersProblem(passengers) : undefined;
 }
 
-export function refundProblem(refund: pb.Refund.$Properties): Problem | undefined {
-  const passengers = refund.passengerIds ?? [];
+export function refundProblem(refund: pb.Refund): Problem | undefined {
+  const passengers = refund.passengerIds;
   if (passengers.length > PASSENGERS_MAX || repeats(passengers))
     return { field: 'passenger_ids', message: `must be at most ${PASSENGERS_MAX}, each once` };
   for (const [at, passenger] of passengers.entries()) {
@@ -93,7 +93,7 @@ export function refundProblem(refund: pb.Refund.$Properties): Problem | undefine
   return orderProblem(refund.order) ?? (refund.waiver ? nameProblem('waiver', refund.waiver) : undefined);
 }
 
-export function outcomeProblem(asked: pb.GetOutcome.$Properties): Problem | undefined {
+export function outcomeProblem(asked: pb.GetOutcome): Problem | undefined {
   const problem =
     requestIdProblem('asked_request_id', asked.askedRequestId) ??
     countProblem('asked_not_after_ms', asked.askedNotAfterMs, 0, Number.MAX_SAFE_INTEGER);

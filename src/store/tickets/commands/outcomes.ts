@@ -43,7 +43,7 @@ function firstAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Pr
       const answer = pb.Answer.decode(outcome.bytes);
       const { order } = answer;
       if (!order) return answer;
-      const ends = { fromStop: order.fromStop ?? 0, toStop: order.toStop ?? 0 };
+      const ends = { fromStop: order.fromStop, toStop: order.toStop };
       // Modify the decoded message, because a copy would lose the default values that its prototype provides.
       const plan = run?.plan?.at(order.planVersion || 1) ?? fail('an order without a plan');
       Object.assign(order, stopRulesOf(ends, plan));
@@ -86,8 +86,8 @@ export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.
  * abandoned. If the request still arrives later, it either finds that record or has expired, so it can never run. GetOutcome
  * needs no record of its own, because repeating it gives the same result.
  */
-export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome.$Properties): Result {
-  const requestId = asked.askedRequestId ?? '';
+export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome): Result {
+  const requestId = asked.askedRequestId;
   const idExpiryMs = at.state.rules.keepsOwnIdsForADay ? generatedExpiry(requestId, at.nowMs) : undefined;
   const isOwnId = at.state.rules.keepsOwnIdsForADay && idExpiryMs === undefined;
   const run = home.kind === 'run' ? home.run : undefined;
@@ -95,7 +95,7 @@ export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome
   const rowKey = home.row(requestId);
   const found = table.get(rowKey);
   const { group, index, caller } = at;
-  const askedNotAfterMs = asked.askedNotAfterMs ?? 0;
+  const askedNotAfterMs = asked.askedNotAfterMs;
   const cannotCome = askedNotAfterMs > 0 && askedNotAfterMs < at.nowMs;
   const onlyReads = isOwnId && asked.leavesOpen === true;
   // Keep the record until every attempt of the request that may already have been sent has expired. An ended order stays a day longer.
@@ -116,8 +116,7 @@ export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome
     return { asked: expired };
   // It is unknown whether the request ran if its record may have been deleted early, after the group's time was set back, or if it
   // may have left no record.
-  const isForgotten =
-    at.nowMs <= at.state.forgottenMs || (run === undefined && omitsRecords(at, asked.key ?? ''));
+  const isForgotten = at.nowMs <= at.state.forgottenMs || (run === undefined && omitsRecords(at, asked.key));
   const record: RequestRecord = {
     key: rowKey,
     caller,

@@ -30,16 +30,14 @@ function set(
   at.events?.addKey(value === undefined ? EVENT_KIND_KEY_DELETED : EVENT_KIND_KEY_SET, key, at.caller);
 }
 
-const EMPTY = new Uint8Array();
-
-export function kvPut(at: ApplyingCommand, keys: KeyStore, command: pb.KvPut.$Properties): Result {
-  set(at, keys, command.key ?? '', command.value ?? EMPTY);
+export function kvPut(at: ApplyingCommand, keys: KeyStore, command: pb.KvPut): Result {
+  set(at, keys, command.key, command.value);
   return { kv: { found: true, ...written(keys) } };
 }
 
 /** Succeeds whether or not the key exists. `found` reports whether it did. */
-export function kvDelete(at: ApplyingCommand, keys: KeyStore, command: pb.KvDelete.$Properties): Result {
-  const key = command.key ?? '';
+export function kvDelete(at: ApplyingCommand, keys: KeyStore, command: pb.KvDelete): Result {
+  const key = command.key;
   const found = keys.value(plainRow(key)) !== undefined;
   if (found) set(at, keys, key, undefined);
   return { kv: { found, ...written(keys) } };
@@ -53,11 +51,11 @@ export function refuseWhileMigrating({ state }: ApplyingCommand): Result | undef
 }
 
 /** Stops at the first key that the group does not own, because the group may have split since the sender listed the keys. */
-export function kvDeletePage(at: ApplyingCommand, keys: KeyStore, page: pb.KvDeletePage.$Properties): Result {
+export function kvDeletePage(at: ApplyingCommand, keys: KeyStore, page: pb.KvDeletePage): Result {
   const refused = refuseWhileMigrating(at);
   if (refused !== undefined) return refused;
   if (!(keys instanceof TreeStore)) fail('a group counts revisions but has no key tree');
-  const listed = page.keys ?? [];
+  const listed = page.keys;
   const foreign = listed.findIndex((key) => !at.state.owns(plainRouteKey(key)));
   const owned = foreign < 0 ? listed : listed.slice(0, foreign);
   const deleted = keys.deleteAll([...new Set(owned)].map(plainRow));
@@ -74,42 +72,34 @@ export const omitsRecords = ({ rules }: ApplyingCommand, key: string): boolean =
  * A write of a buyer's list leaves no request record, because the record would cost more than the write. It needs none: a retry either
  * finds its own value and succeeds again, or mismatches, and the order service then rereads the list and finds its change there.
  */
-export function kvCompareAndSet(
-  at: ApplyingCommand,
-  keys: KeyStore,
-  command: pb.KvCompareAndSet.$Properties,
-): Result {
-  const key = command.key ?? '';
+export function kvCompareAndSet(at: ApplyingCommand, keys: KeyStore, command: pb.KvCompareAndSet): Result {
+  const key = command.key;
   const present = keys.value(plainRow(key));
   const matches = command.expectAbsent
     ? present === undefined
-    : present !== undefined && Buffer.compare(present, command.expected ?? EMPTY) === 0;
+    : present !== undefined && Buffer.compare(present, command.expected) === 0;
   const { remove, keepTtl, ttlMs } = command;
   const unrecorded = !remove && omitsRecords(at, key);
   if (!matches) {
-    if (unrecorded && present !== undefined && Buffer.compare(present, command.value ?? EMPTY) === 0)
+    if (unrecorded && present !== undefined && Buffer.compare(present, command.value) === 0)
       return { kv: { found: true }, unrecorded };
     const kv = present === undefined ? { found: false } : { found: true, value: present };
     return { ...refuse('CAS_MISMATCH'), kv };
   }
   if (remove) kvDelete(at, keys, command);
-  else set(at, keys, key, command.value ?? EMPTY, keepTtl ? 'keep' : ttlMs ? at.nowMs + ttlMs : 0);
+  else set(at, keys, key, command.value, keepTtl ? 'keep' : ttlMs ? at.nowMs + ttlMs : 0);
   const kv = { found: !remove, ...written(keys) };
   return unrecorded ? { kv, unrecorded } : { kv };
 }
 
-export function kvDecrement(
-  at: ApplyingCommand,
-  keys: KeyStore,
-  command: pb.KvDecrement.$Properties,
-): Result {
-  const key = command.key ?? '';
+export function kvDecrement(at: ApplyingCommand, keys: KeyStore, command: pb.KvDecrement): Result {
+  const key = command.key;
   const present = keys.value(plainRow(key));
   if (present === undefined) return refuse('KEY_NOT_FOUND');
   const number = integerOf(present);
-  const next = number - (command.by ?? 0);
+  const next = number - command.by;
   if (!Number.isSafeInteger(number) || !Number.isSafeInteger(next)) return refuse('NOT_A_NUMBER');
-  if (next < (command.floor ?? 0)) return { ...refuse('BELOW_FLOOR'), kv: { found: true, value: present } };
+  if (next < command.floor) return { ...refuse('BELOW_FLOOR'), kv: { found: true, value: present } };
   const value = Buffer.from(String(next));
   set(at, keys, key, value, 'keep');
   return { kv: { found: true, value, ...written(keys) } };

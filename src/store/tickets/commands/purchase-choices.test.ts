@@ -88,7 +88,7 @@ describe('a purchase that names seats', () => {
     [[{ kind: '=SUM(A1)' }], 'such as child'],
   ])('is invalid with the passengers %j', (choices, message) => {
     const passengers = choices.map((choice, at) => ({ passengerId: `p${at}`, ...choice }));
-    expect(commandProblem(purchase({ passengers }))?.message).toContain(message);
+    expect(commandProblem(new pb.Command(purchase({ passengers })))?.message).toContain(message);
   });
 });
 

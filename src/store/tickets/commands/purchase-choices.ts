@@ -12,7 +12,7 @@ import { assignSeats, type Preference } from '../seats/seat-choice.js';
 import type { SeatLayout } from '../seats/seat-layout.js';
 import type { Problem } from './field-rules.js';
 
-export function choicesProblem(passengers: readonly pb.Passenger.$Properties[]): Problem | undefined {
+export function choicesProblem(passengers: readonly pb.Passenger[]): Problem | undefined {
   const at = passengers.findIndex(({ kind }) => kind && !PASSENGER_KIND.test(kind));
   if (at >= 0) return { field: `passengers[${at}].kind`, message: `must be ${PASSENGER_KIND_SHAPE}` };
   if (!passengers.some(({ seat }) => seat)) return undefined;
@@ -27,9 +27,9 @@ export function seatNamesProblem(field: string, names: readonly string[]): Probl
   return new Set(names).size < names.length ? { field, message: 'must not name a seat twice' } : undefined;
 }
 
-const seatOf = ({ seat }: pb.Passenger.$Properties): string => seat ?? '';
+const seatOf = ({ seat }: pb.Passenger): string => seat;
 
-const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
+const preferenceOf = ({ preference }: pb.Passenger): Preference =>
   preference === 'window' || preference === 'aisle' ? preference : undefined;
 
 /**
@@ -41,12 +41,12 @@ const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
 export function seatsFor(
   inventory: Inventory,
   quota: readonly number[],
-  wanted: pb.Purchase.$Properties,
+  wanted: pb.Purchase,
   company: Company | undefined,
 ): number[] | Result {
-  const from = wanted.fromStop ?? 0;
-  const to = wanted.toStop ?? 0;
-  const passengers = wanted.passengers ?? [];
+  const from = wanted.fromStop;
+  const to = wanted.toStop;
+  const passengers = wanted.passengers;
   if (!passengers[0]?.seat) {
     const party = passengers.map(preferenceOf);
     if (quota.length === 0) return inventory.choose(from, to, party, company) ?? refuse('SOLD_OUT');
@@ -60,7 +60,7 @@ export function seatsFor(
   // them.
   if (inventory.remaining(from, to) + quota.length < passengers.length) return refuse('SOLD_OUT');
   const isFree = (seat: number): boolean => quota.includes(seat) || inventory.isFree(seat, from, to);
-  return namedSeats(inventory, wanted.class ?? '', passengers.map(seatOf), isFree);
+  return namedSeats(inventory, wanted.class, passengers.map(seatOf), isFree);
 }
 
 function fromQuota(

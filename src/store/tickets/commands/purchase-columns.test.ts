@@ -61,7 +61,7 @@ function read(
 ) {
   const entry = entryWriter(format, 3);
   for (const { command, requestId, notAfterMs, caller, seller, maybeDone } of all) {
-    const whole = { ...command, requestId, notAfterMs };
+    const whole = new pb.Command({ ...command, requestId, notAfterMs });
     const isPurchase = columns && whole.purchase && commandProblem(whole) === undefined;
     const bytes = pb.Command.encode(whole).finish();
     entry.add({ caller, seller }, bytes, maybeDone, isPurchase ? whole : undefined);
@@ -105,7 +105,11 @@ describe('purchases in columns', () => {
   });
 
   it('are not used for a caller whose name is too long, which is refused as before', () => {
-    const command = { requestId: 'r', notAfterMs: T0, purchase: { run: RUN, class: 'second' } };
+    const command = new pb.Command({
+      requestId: 'r',
+      notAfterMs: T0,
+      purchase: { run: RUN, class: 'second' },
+    });
     const entry = entryWriter(COLUMNS_ENTRY_FORMAT, 1);
     entry.add({ caller: 'x'.repeat(129), seller: '' }, pb.Command.encode(command).finish(), false, command);
     const read = decodeCommandEntry(entry.encode({ timeMs: T0, latestMs: 0, nameDigest: false }));

@@ -3,7 +3,7 @@
  * decode each distinct journey only once and do not validate the texts again. They still check everything that could break the
  * state machine.
  */
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { rulesOf } from '../entry-rules.js';
@@ -21,7 +21,7 @@ interface Buyer {
 
 export class PurchaseColumns {
   readonly #buyers: Buyer[] = [];
-  readonly #journeys: pb.Purchase.$Properties[] = [];
+  readonly #journeys: Shared[] = [];
   /** Positions in `buyers`. */
   readonly #buyerByName = new Map<string, number>();
   /** Positions in `journeys`, by run and then by the two stops. */
@@ -46,22 +46,23 @@ export class PurchaseColumns {
    * @param command a valid purchase
    * @param bytes the encoded command as it was received
    */
-  add(buyer: Buyer, maybeDone: boolean, command: pb.Command.$Properties, bytes: Uint8Array) {
-    const { requestId, notAfterMs, purchase } = command;
-    const { passengers, holdMs, fares } = purchase ?? {};
+  add(buyer: Buyer, maybeDone: boolean, command: pb.Command, bytes: Uint8Array) {
+    const { requestId, notAfterMs } = command;
+    const purchase = valid(command.purchase ?? undefined);
+    const { passengers, holdMs, fares } = purchase;
     this.#buyer.push(this.#buyerAt(buyer));
-    this.#journey.push(this.#journeyAt(purchase ?? {}));
-    this.#requestId.push(requestId ?? '');
+    this.#journey.push(this.#journeyAt(purchase));
+    this.#requestId.push(requestId);
     const { low, high } = commandHash(bytes);
     this.#hash.push(low, high);
-    this.#notAfterMs.push(notAfterMs ?? 0);
-    this.#holdMs.push(holdMs ?? 0);
+    this.#notAfterMs.push(notAfterMs);
+    this.#holdMs.push(holdMs);
     this.#maybeDone.push(maybeDone);
-    this.#party.push(passengers?.length ?? 0);
-    for (const [at, { passengerId, preference }] of (passengers ?? []).entries()) {
-      this.#passengerId.push(passengerId ?? '');
-      this.#preference.push(preference ?? '');
-      this.#fare.push(fares?.[at] ?? 0);
+    this.#party.push(passengers.length);
+    for (const [at, { passengerId, preference }] of passengers.entries()) {
+      this.#passengerId.push(passengerId);
+      this.#preference.push(preference);
+      this.#fare.push(fares[at] ?? 0);
     }
   }
 
@@ -74,18 +75,17 @@ export class PurchaseColumns {
     return kept(this.#buyerByName, `${caller}\0${seller}\0${soldBy}`, () => this.#buyers.push(buyer) - 1);
   }
 
-  #journeyAt(of: pb.Purchase.$Properties): number {
+  #journeyAt(of: pb.Purchase): number {
     const { run, fromStop, toStop } = of;
     const bucket = runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? '');
     const byStops = kept(this.#journeysByRun, bucket, () => new Map<number, number[]>());
-    const positions = kept(byStops, (fromStop ?? 0) * STOPS_MAX + (toStop ?? 0), (): number[] => []);
-    const terms = termsOf(of);
+    const positions = kept(byStops, fromStop * STOPS_MAX + toStop, (): number[] => []);
     for (const position of positions) {
       const known = this.#journeys[position]!;
-      if (isSame(known, of) && isSameTerms(known.refundTerms, terms)) return position;
+      if (isSame(known, of) && isSameTerms(known.refundTerms, of.refundTerms)) return position;
     }
     positions.push(this.#journeys.length);
-    return this.#journeys.push(journeyOf(of, terms)) - 1;
+    return this.#journeys.push(journeyOf(of)) - 1;
   }
 
   finish(rangeVersion: number): pb.Purchases.$Properties {
@@ -126,77 +126,80 @@ function kept<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Va
 
 const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => each === value) ? [] : column);
 
-const termsOf = ({ refundTerms }: pb.Purchase.$Properties) => (refundTerms?.length ? refundTerms : null);
-
 /** The fields of a purchase that many purchases share: all except the passengers, the fares and the hold time. */
-const journeyOf = (of: pb.Purchase.$Properties, refundTerms: Uint8Array | null): pb.Purchase.$Properties => ({
+const journeyOf = (of: pb.Purchase): Shared => ({
   run: of.run ?? null,
-  fromStop: of.fromStop ?? 0,
-  toStop: of.toStop ?? 0,
-  fromStation: of.fromStation ?? '',
-  toStation: of.toStation ?? '',
-  class: of.class ?? '',
-  currency: of.currency ?? '',
-  refundTerms,
+  fromStop: of.fromStop,
+  toStop: of.toStop,
+  fromStation: of.fromStation,
+  toStation: of.toStation,
+  class: of.class,
+  currency: of.currency,
+  refundTerms: of.refundTerms,
 });
 
+type Shared = Pick<
+  pb.Purchase,
+  'run' | 'fromStop' | 'toStop' | 'fromStation' | 'toStation' | 'class' | 'currency' | 'refundTerms'
+>;
+
 /** Compares two journeys that are known to have the same run and stops. */
-const isSame = (known: pb.Purchase.$Properties, of: pb.Purchase.$Properties): boolean =>
-  known.class === (of.class ?? '') &&
-  known.fromStation === (of.fromStation ?? '') &&
-  known.toStation === (of.toStation ?? '') &&
-  known.currency === (of.currency ?? '');
+const isSame = (known: Shared, of: pb.Purchase): boolean =>
+  known.class === of.class &&
+  known.fromStation === of.fromStation &&
+  known.toStation === of.toStation &&
+  known.currency === of.currency;
 
 interface Journey {
   readonly bucket: BucketId;
-  readonly run: pb.RunKey.$Properties | null;
-  readonly of: pb.Purchase.$Properties;
+  readonly run: pb.RunKey | null;
+  readonly of: pb.Purchase;
 }
 
 /**
- * @param decoded must come from the protobuf decoder, so that every column is present
  * @param format the format of the entry
  * @throws RangeError if the columns are inconsistent. Every replica reaches the same result.
  */
-export function readPurchases(decoded: pb.Purchases.$Properties, format: number): DecodedCommand[] {
-  const columns = decoded as pb.Purchases;
+export function readPurchases(columns: pb.Purchases, format: number): DecodedCommand[] {
   const { rangeVersion, buyers, party, passengerId, preference, fare } = columns;
   const journeys = columns.journeys.map(readJourney);
   let passenger = 0;
   return columns.requestId.map((requestId, at) => {
     const { bucket, run, of } = valid(journeys[columns.journey[at] ?? -1]);
-    const passengers: pb.Passenger.$Properties[] = [];
+    // The fields are assigned one by one, because a constructor's generic copy is too slow for every sale.
+    const purchase = new pb.Purchase();
+    const { passengers } = purchase;
     const first = passenger;
     for (const last = passenger + partySize(party[at] ?? 1); passenger < last; passenger += 1) {
-      passengers.push({
-        passengerId: valid(passengerId[passenger]),
-        preference: preference[passenger] ?? '',
-      });
+      const each = new pb.Passenger();
+      each.passengerId = valid(passengerId[passenger]);
+      each.preference = preference[passenger] ?? '';
+      passengers.push(each);
     }
-    const purchase: pb.Purchase.$Properties = {
-      run,
-      fromStop: of.fromStop ?? 0,
-      toStop: of.toStop ?? 0,
-      fromStation: of.fromStation ?? '',
-      toStation: of.toStation ?? '',
-      class: of.class ?? '',
-      passengers,
-      holdMs: columns.holdMs[at] ?? 0,
-    };
+    purchase.run = run;
+    purchase.fromStop = of.fromStop;
+    purchase.toStop = of.toStop;
+    purchase.fromStation = of.fromStation;
+    purchase.toStation = of.toStation;
+    purchase.class = of.class;
+    purchase.holdMs = columns.holdMs[at] ?? 0;
     if (of.currency && rulesOf(format).hasPricesInColumns) {
       purchase.fares = passengers.map((_, each) => fare[first + each] ?? 0);
       purchase.currency = of.currency;
-      purchase.refundTerms = rulesOf(format).hasTermsInColumns ? termsOf(of) : null;
+      if (rulesOf(format).hasTermsInColumns) purchase.refundTerms = of.refundTerms;
     }
-    const command = { requestId, notAfterMs: valid(columns.notAfterMs[at]), purchase };
+    const command = new pb.Command();
+    command.requestId = requestId;
+    command.notAfterMs = valid(columns.notAfterMs[at]);
+    command.purchase = purchase;
     valid(partyProblem(purchase) === undefined ? command : undefined);
     const buyer = valid(buyers[columns.buyer[at] ?? -1]);
     return {
-      caller: buyer.caller ?? '',
+      caller: buyer.caller,
       rangeVersion,
       maybeDone: columns.maybeDone[at] ?? false,
       predatesLinks: false,
-      soldBy: buyer.soldBy ?? '',
+      soldBy: buyer.soldBy,
       isConfined: false,
       hash: { low: valid(columns.hash[2 * at]), high: valid(columns.hash[2 * at + 1]) },
       command,
@@ -210,7 +213,7 @@ function partySize(size: number): number {
 }
 
 /** Validates a journey once for all purchases that share it. */
-function readJourney(of: pb.Purchase.$Properties): Journey {
+function readJourney(of: pb.Purchase): Journey {
   valid(journeyProblem(of) === undefined ? of : undefined);
   const run = of.run ?? null;
   return { bucket: runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? ''), run, of };

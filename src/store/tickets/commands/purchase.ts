@@ -34,7 +34,7 @@ import { exchangeCovered, exchangedOrder, exchangeSeatsFor } from './links/excha
 import { refuseWaiter, requestTransfer, serveWaitlist } from './links/waiting.js';
 import { seatsFor } from './purchase-choices.js';
 
-export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Properties): Result {
+export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase): Result {
   const { plan } = run;
   if (plan === undefined) return runNotFound(at, run);
   const refused = refusePlan(at.nowMs, run, plan, wanted);
@@ -43,11 +43,11 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   if (corrected !== undefined && !('outcome' in corrected)) return corrected;
   const doubled = refusePassengers(at, run, wanted, corrected);
   if (doubled !== undefined) return doubled;
-  const className = wanted.class ?? '';
-  const fromStop = wanted.fromStop ?? 0;
-  const toStop = wanted.toStop ?? 0;
+  const className = wanted.class;
+  const fromStop = wanted.fromStop;
+  const toStop = wanted.toStop;
   const inventory = run.classes.get(className) ?? fail('the class was checked');
-  const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
+  const passengers = wanted.passengers.map(({ passengerId }) => passengerId);
   serveWaitlist(at, run); // `refusePassengers` may have ended an order, whose seats go to waiters first
   const replaced = exchangedOrder(at, run, at.caller, wanted);
   const exchange = replaced && exchangeSeatsFor(at, run, replaced.outcome.order, wanted);
@@ -64,14 +64,12 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   if (!Array.isArray(seats)) return seats;
   if (corrected !== undefined) endCorrected(at, run, corrected);
 
-  const holdMs = wanted.holdMs ?? 0;
+  const holdMs = wanted.holdMs;
   const deadlineMs =
     holdMs > 0 ? Math.min(at.nowMs + holdMs, corrected?.outcome.order.deadlineMs ?? Infinity) : 0;
   const states = passengers.map(() => (holdMs > 0 ? HELD : SOLD));
   const notes = at.state.recordsHistory(Boolean(wanted.currency));
-  const money = wanted.currency
-    ? priceOf(wanted.currency, wanted.fares ?? [], wanted.refundTerms)
-    : undefined;
+  const money = wanted.currency ? priceOf(wanted.currency, wanted.fares, wanted.refundTerms) : undefined;
   if (money !== undefined) at.state.useLedger();
   if (money?.refundTerms) at.state.useTerms();
   const order: Order = {
@@ -86,7 +84,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     money,
     history: notes ? startHistory(holdMs > 0 ? CHANGES.held : CHANGES.sold, at.nowMs) : undefined,
     amended: plan.version > 1 ? boughtUnder(plan.version) : undefined,
-    choices: hasChoices(wanted) ? wanted.passengers?.map(choiceOf) : undefined,
+    choices: hasChoices(wanted) ? wanted.passengers.map(choiceOf) : undefined,
     revision: at.state.runChanged(run),
     soldBy: at.soldBy,
   };
@@ -121,12 +119,12 @@ function placeLinked(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  { links, waitUntilMs, passengers }: pb.Purchase.$Properties,
+  { links, waitUntilMs, passengers }: pb.Purchase,
 ): void {
   const { order } = record.outcome;
   const { money, seats } = order;
   at.state.markers.add(ROW_LINKS);
-  if (links?.length) order.links = links.map(linkOf);
+  if (links.length) order.links = links.map(linkOf);
   if (waitUntilMs) order.waitUntilMs = waitUntilMs;
   if (money !== undefined && payerLink(order)) money.state = OPEN;
   run.place(record, at.rules.sharesRows);
@@ -137,7 +135,7 @@ function placeLinked(
   order.wasQueued = true;
   const unpaid = at.state.rules.servesPaidWaitersFirst;
   if (unpaid) order.awaitsPrepayment = true;
-  const preferences = (passengers ?? []).map(({ preference }) => preference ?? '');
+  const preferences = passengers.map(({ preference }) => preference);
   run.waitlist.add({ key: record.key, ...run.stretchOf(order), preferences, unpaid });
 }
 
@@ -151,23 +149,18 @@ export function runNotFound(at: Applying, run: Run): Result {
 }
 
 /** The refusals that depend only on the run and the time. */
-export function refusePlan(
-  nowMs: number,
-  run: Run,
-  plan: RunPlan,
-  wanted: pb.Purchase.$Properties,
-): Result | undefined {
+export function refusePlan(nowMs: number, run: Run, plan: RunPlan, wanted: pb.Purchase): Result | undefined {
   if (plan.cancelled) return refuseCancelled(plan.reason);
   if (run.closed) return refuse('SALE_CLOSED');
-  const inventory = run.classes.get(wanted.class ?? '');
+  const inventory = run.classes.get(wanted.class);
   if (!inventory?.published) return refuse('CLASS_NOT_FOUND');
-  const fromStop = wanted.fromStop ?? 0;
-  const toStop = wanted.toStop ?? 0;
+  const fromStop = wanted.fromStop;
+  const toStop = wanted.toStop;
   if (fromStop >= toStop) return refuse('FROM_NOT_BEFORE_TO');
   if (run.suspension !== undefined) return refuseSuspended(run.suspension.reason);
   const refused =
-    refuseStation(plan, fromStop, wanted.fromStation ?? '') ??
-    refuseStation(plan, toStop, wanted.toStation ?? '') ??
+    refuseStation(plan, fromStop, wanted.fromStation) ??
+    refuseStation(plan, toStop, wanted.toStation) ??
     refuseUse(plan, fromStop, toStop);
   if (refused !== undefined) return refused;
   if (nowMs >= plan.departureMs(fromStop)) return refuse('DEPARTED');
@@ -199,15 +192,15 @@ function refuseUse(plan: RunPlan, fromStop: number, toStop: number): Result | un
 function refusePassengers(
   at: ApplyingCommand,
   run: Run,
-  wanted: pb.Purchase.$Properties,
+  wanted: pb.Purchase,
   corrected: OrderRecord | undefined,
 ): Result | undefined {
-  for (const { passengerId } of wanted.passengers ?? []) {
-    for (const live of run.requests.liveOrdersOf(passengerId ?? '')) {
+  for (const { passengerId } of wanted.passengers) {
+    for (const live of run.requests.liveOrdersOf(passengerId)) {
       if (live.key === corrected?.key) continue;
       catchUp(at, run, live);
       if (live.outcome.order.states.some(isLive) && !isReplaced(at, run, live, wanted))
-        return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId ?? '' });
+        return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId });
     }
   }
   return undefined;
@@ -217,7 +210,7 @@ const isReplaced = (
   at: ApplyingCommand,
   { line, train, date }: Run,
   { caller, requestId: orderId, outcome }: OrderRecord,
-  wanted: pb.Purchase.$Properties,
+  wanted: pb.Purchase,
 ): boolean =>
   caller === at.caller &&
   outcome.order.states.includes(SOLD) &&

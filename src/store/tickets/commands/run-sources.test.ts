@@ -1,5 +1,7 @@
 /** Tests how the source of a run is stored. */
+
 import { expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { LEVEL_32_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { ROW_RUN, runBucket } from '../buckets.js';
 import { listRuns } from '../reads/line-reads.js';
@@ -10,7 +12,9 @@ import { planProblem } from './plan-rules.js';
 function listedAfterRestart(replica: Replica): unknown[] {
   replica.checkpoint();
   replica.restart();
-  return (listRuns(replica.machine, { line: RUN.line }).runs ?? []).map(({ source }) => source);
+  return (listRuns(replica.machine, new pb.ListRunsRequest({ line: RUN.line })).runs ?? []).map(
+    ({ source }) => source,
+  );
 }
 
 it('keeps the first source over a repeated publication, an amendment and a restart', () => {
@@ -22,7 +26,7 @@ it('keeps the first source over a repeated publication, an amendment and a resta
 });
 
 it('refuses a source that is too long', () => {
-  expect(planProblem(publish({ source: 's'.repeat(65) }).publish!)?.field).toBe('source');
+  expect(planProblem(new pb.Publish(publish({ source: 's'.repeat(65) }).publish!))?.field).toBe('source');
 });
 
 it('accepts a source in an older format, and stores the run without it', () => {

@@ -74,7 +74,9 @@ class Train {
   }
 
   get offer(): pb.TrainOffer.$Properties | undefined {
-    const question = searchQuestion({ line: RUN.line, date: RUN.date, fromStation: 'VNP', toStation: 'AOH' });
+    const question = searchQuestion(
+      new pb.QueryLineRequest({ line: RUN.line, date: RUN.date, fromStation: 'VNP', toStation: 'AOH' }),
+    );
     return pb.QueryLineResponse.decode(this.replica.ask(question)).offers[0];
   }
 }
@@ -235,7 +237,7 @@ describe('sale times after the clock was set back', () => {
     const train = new Train({ sale: { closesBeforeS: 600 } });
     const closesMs = DEPARTURE_MS - 10 * MINUTE;
     expect(buyAt(train, 'a', closesMs + 5 * MINUTE)).toBe('SALE_CLOSED');
-    const command = { ...buy('b'), notAfterMs: T0 + 3 * MINUTE };
+    const command = new pb.Command({ ...buy('b'), notAfterMs: T0 + 3 * MINUTE });
     expect(train.replica.machine.refusalWithoutLog('ann', command, T0 + 2 * MINUTE)).toBeUndefined();
     expect(buyAt(train, 'b', T0 + 2 * MINUTE)).toBe('done');
     expect([buyAt(train, 'c', closesMs - 1), buyAt(train, 'd', closesMs)]).toEqual(['done', 'SALE_CLOSED']);

@@ -1,6 +1,6 @@
 /** The SetRunning command, which reports how late a run is. `amendment-pass.ts` notifies the buyers. */
 
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { arrivesLater, delaysOf, departsEarlier, reachesNewStep } from '../delays.js';
 import { type Result, refuseCancelled, refuseWith } from '../refusals.js';
 import type { Run } from '../runs/run.js';
@@ -17,23 +17,23 @@ const invalid = (field: string, message: string): Result =>
   refuseWith('INVALID_REQUEST', `${field} ${message}`, { field });
 
 /** Replaces the delays of a run, unless a more recent report is already stored. The following log entries notify the buyers. */
-export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Properties): Result {
+export function setRunning(at: Applying, run: Run, command: pb.SetRunning): Result {
   const { plan, delays: previous } = run;
   if (plan === undefined) return runNotFound(at, run);
   if (plan.cancelled) return refuseCancelled(plan.reason);
-  const report = command.delays ?? {};
-  const stops = report.arrivalS?.length ?? 0;
+  const report = command.delays ?? new pb.Delays();
+  const stops = report.arrivalS.length;
   if (stops > 0 && stops !== plan.stops.length)
     return invalid('delays', `has ${stops} stops, but the run has ${plan.stops.length}: read the run again`);
   const latestMs = at.nowMs + REPORT_AHEAD_MS_MAX;
-  if ((report.asOfMs ?? 0) > latestMs)
+  if (report.asOfMs > latestMs)
     return invalid('delays.as_of_ms', "is more than 5 minutes in the future: check the sender's clock");
 
   // The previous report can be too far ahead only if the group's time was set back. It must not block new reports then.
   const previousMs = previous !== undefined && previous.asOfMs <= latestMs ? previous.asOfMs : 0;
   const asOfMs = report.asOfMs || Math.max(at.nowMs, previousMs);
   if (asOfMs < previousMs) return {};
-  const delays = delaysOf({ ...report, asOfMs });
+  const delays = delaysOf(new pb.Delays({ ...report, asOfMs }));
   run.setDelays(delays);
   const isTighter =
     arrivesLater(previous, delays) ||

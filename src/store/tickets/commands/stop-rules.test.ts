@@ -23,7 +23,7 @@ function onSale(stops: pb.StopTime.$Properties[], change: pb.Publish.$Properties
 }
 
 function offered(replica: Replica, fromStation: string, toStation: string, date = '2026-12-01') {
-  const request = { line: 'jinghu', fromStation, toStation, date };
+  const request = new pb.QueryLineRequest({ line: 'jinghu', fromStation, toStation, date });
   replica.restart();
   return pb.QueryLineResponse.decode(replica.ask(searchQuestion(request))).offers;
 }
@@ -43,8 +43,12 @@ describe('a stop that forbids boarding', () => {
     });
     const five = ['a', 'b', 'c', 'd', 'e'];
     expect(replica.one(T0, purchase({ from: 0, to: 3, passengers: five })).order?.tickets).toHaveLength(5);
-    expect(replica.machine.refusalWithoutLog('ann', purchase({ from: 1, to: 3 }), T0)).toBeUndefined();
-    expect(replica.machine.refusalWithoutLog('ann', purchase({ from: 0, to: 3 }), T0)).toBeDefined();
+    expect(
+      replica.machine.refusalWithoutLog('ann', new pb.Command(purchase({ from: 1, to: 3 })), T0),
+    ).toBeUndefined();
+    expect(
+      replica.machine.refusalWithoutLog('ann', new pb.Command(purchase({ from: 0, to: 3 })), T0),
+    ).toBeDefined();
   });
 
   it('works the same for a stop that forbids alighting', () => {

@@ -1,5 +1,7 @@
 /** Tests the reversible first stage of a cancellation on the state machine. */
+
 import { describe, expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { LIFE_CYCLE_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { SUSPENSION_MESSAGES_MAX } from '../limits.js';
 import { listRuns } from '../reads/line-reads.js';
@@ -30,7 +32,8 @@ describe('a suspension', () => {
     expect(train.send(buy('late'), follow('confirm', 'held'))).toBe('SALE_CLOSED');
     expect(train.offers('VNP', 'AOH')).toMatchObject([{ open: false, suspension: { reason: 'storm' } }]);
     expect(train.order('sold')).toMatchObject({ state: 'sold', suspension: { atMs: T0 } });
-    const listed = () => listRuns(train.replica.machine, { line: RUN.line, onlySuspended: true }).runs;
+    const listed = () =>
+      listRuns(train.replica.machine, new pb.ListRunsRequest({ line: RUN.line, onlySuspended: true })).runs;
     expect(listed()).toMatchObject([{ suspended: true }]);
 
     act(train, 'resume');

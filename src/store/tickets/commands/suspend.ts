@@ -14,7 +14,7 @@ import { runNotFound } from './purchase.js';
 const { ACTION_SUSPEND, ACTION_LIFT } = pb.Suspend.Action;
 
 /** Each action succeeds without a change if the run is already in the state that it asks for. */
-export function suspend(at: Applying, run: Run, { action, reason, sinceMs }: pb.Suspend.$Properties): Result {
+export function suspend(at: Applying, run: Run, { action, reason, sinceMs }: pb.Suspend): Result {
   const { plan, suspension, isSuspensionLifted } = run;
   if (plan === undefined) return runNotFound(at, run);
   if (plan.cancelled) return refuseCancelled(plan.reason);
@@ -25,7 +25,7 @@ export function suspend(at: Applying, run: Run, { action, reason, sinceMs }: pb.
     const refusal =
       at.state.rules.needsTimeAfterDeparture && !sinceMs ? refuseUndated(run, nowMs) : undefined;
     if (refusal !== undefined) return refusal;
-    run.setSuspension({ reason: reason ?? '', atMs: nowMs, sinceMs: Math.min(sinceMs || nowMs, nowMs) });
+    run.setSuspension({ reason, atMs: nowMs, sinceMs: Math.min(sinceMs || nowMs, nowMs) });
   } else if (action === ACTION_LIFT) {
     if (suspension === undefined) return {};
     run.setSuspension('lifted');

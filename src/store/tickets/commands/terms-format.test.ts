@@ -26,7 +26,8 @@ const DEPARTURE_MS = T0 + 9 * 60 * MINUTE;
 const DAY_HOLD = { holdMs: 24 * 60 * MINUTE };
 const PRICED = { ...DAY_HOLD, fares: [100] };
 const PAID = { paid: { payment: 'p1', amount: 100, currency: 'CNY' } };
-const hold = (requestId: string, options: PurchaseOptions) => purchase(options, { requestId });
+const hold = (requestId: string, options: PurchaseOptions) =>
+  new pb.Command(purchase(options, { requestId }));
 
 class Group {
   readonly replica = new Replica();
@@ -75,7 +76,7 @@ describe('the refund terms of an order', () => {
     const bytes = pb.Command.encode(hold('o', { refundTerms: flatFee(5) })).finish();
     entry.add({ caller: 'ann', seller: '' }, bytes, false, undefined);
     const decoded = decodeCommandEntry(entry.encode({ timeMs: T0, latestMs: 0, nameDigest: false }));
-    expect(decoded?.commands[0]?.command?.purchase?.refundTerms).toBeNull();
+    expect(decoded?.commands[0]?.command?.purchase?.refundTerms).toHaveLength(0);
   });
 
   it.each([
@@ -125,8 +126,10 @@ describe('a train that is sold out and has left', () => {
   it('is not refused as sold out from memory, so that the log answers DEPARTED', () => {
     const { replica } = new Group(TERMS_ENTRY_FORMAT, hold('o', { class: 'business' }));
     const late = purchase({ class: 'business' }, { notAfterMs: DEPARTURE_MS + MINUTE });
-    expect(reasonOf(replica.machine.refusalWithoutLog('ann', late, DEPARTURE_MS - 1))).toBe('SOLD_OUT');
-    expect(replica.machine.refusalWithoutLog('ann', late, DEPARTURE_MS)).toBeUndefined();
+    expect(reasonOf(replica.machine.refusalWithoutLog('ann', new pb.Command(late), DEPARTURE_MS - 1))).toBe(
+      'SOLD_OUT',
+    );
+    expect(replica.machine.refusalWithoutLog('ann', new pb.Command(late), DEPARTURE_MS)).toBeUndefined();
   });
 });
 

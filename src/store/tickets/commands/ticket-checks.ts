@@ -14,11 +14,11 @@ import { findOrder, isRecord, show } from './order-commands.js';
 import { refusePassenger } from './order-refusals.js';
 import { changed } from './order-steps.js';
 
-export function checked(at: ApplyingCommand, run: Run, command: pb.Checked.$Properties): Result {
-  const record = findOrder(at, command.buyer ?? '', run, { orderId: command.orderId ?? '' });
+export function checked(at: ApplyingCommand, run: Run, command: pb.Checked): Result {
+  const record = findOrder(at, command.buyer, run, { orderId: command.orderId });
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
-  const ticket = command.ticket ?? 0;
+  const ticket = command.ticket;
   if (order.createdMs !== command.createdMs || ticket >= order.states.length)
     return refuse('ORDER_NOT_FOUND');
   const checks = order.checks ?? [];
@@ -36,18 +36,18 @@ export function checked(at: ApplyingCommand, run: Run, command: pb.Checked.$Prop
 }
 
 /** Removes the check of a ticket. The history keeps the reason in every sales mode, because the ticket becomes refundable again. */
-export function undoCheck(at: ApplyingCommand, run: Run, command: pb.UndoCheck.$Properties): Result {
-  const record = findOrder(at, command.buyer ?? '', run, { orderId: command.orderId ?? '' });
+export function undoCheck(at: ApplyingCommand, run: Run, command: pb.UndoCheck): Result {
+  const record = findOrder(at, command.buyer, run, { orderId: command.orderId });
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
-  const passenger = command.passengerId ?? '';
+  const passenger = command.passengerId;
   const ticket = order.passengers.indexOf(passenger);
   if (ticket < 0) return refusePassenger(at, passenger);
   if (order.states[ticket] !== SOLD) return refuse('NOT_SOLD', { passenger });
   if (!order.checks?.some((check) => check.ticket === ticket))
     return refuseWith('INVALID_REQUEST', 'this ticket has no check to undo', { passenger });
   order.history ??= { changes: [], told: 0, untold: [] };
-  if (!recordUndoneCheck(order.history, at.nowMs, ticket, command.reason ?? ''))
+  if (!recordUndoneCheck(order.history, at.nowMs, ticket, command.reason))
     return refuseWith(
       'INVALID_REQUEST',
       "the order's history is full, so it cannot keep the reason: refund the ticket in full instead",

@@ -16,9 +16,9 @@ export function timeProblem({
   setSale,
   checked,
   notAfterMs,
-}: pb.Command.$Properties): Problem | undefined {
+}: pb.Command): Problem | undefined {
   if (publish) {
-    if ((publish.dayStartMs ?? 0) + 1_000 * STOP_TIME_S_MAX > LAST_INSTANT_MS)
+    if (publish.dayStartMs + 1_000 * STOP_TIME_S_MAX > LAST_INSTANT_MS)
       return {
         field: 'day_start_ms',
         message: 'is beyond the year 9999: give it in milliseconds since the epoch',
@@ -29,11 +29,11 @@ export function timeProblem({
       secondsProblem('sale.opens_ms', publish.sale?.opensMs ?? [])
     );
   }
-  if (amend) return stopZonesProblem(amend.stops) ?? secondsProblem('since_ms', [amend.sinceMs ?? 0]);
-  if (suspend) return secondsProblem('since_ms', [suspend.sinceMs ?? 0]);
+  if (amend) return stopZonesProblem(amend.stops) ?? secondsProblem('since_ms', [amend.sinceMs]);
+  if (suspend) return secondsProblem('since_ms', [suspend.sinceMs]);
   if (setSale) return secondsProblem('sale.opens_ms', setSale.sale?.opensMs ?? []);
   // not_after_ms is at most minutes ahead of the leader's clock. The day allows for the clock of a device that checked offline.
-  if (checked && (checked.atMs ?? 0) > (notAfterMs ?? 0) + DAY_MS)
+  if (checked && checked.atMs > notAfterMs + DAY_MS)
     return { field: 'at_ms', message: 'is more than a day in the future: correct the clock of the device' };
   return undefined;
 }
@@ -49,8 +49,8 @@ function secondsProblem(field: string, instantsMs: readonly number[]): Problem |
       };
 }
 
-function stopZonesProblem(stops: readonly pb.StopTime.$Properties[] | null | undefined): Problem | undefined {
-  for (const [at, { timezone }] of (stops ?? []).entries()) {
+function stopZonesProblem(stops: readonly pb.StopTime[]): Problem | undefined {
+  for (const [at, { timezone }] of stops.entries()) {
     const problem = zoneProblem(`stops[${at}].timezone`, timezone);
     if (problem !== undefined) return problem;
   }

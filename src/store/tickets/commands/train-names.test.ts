@@ -13,7 +13,9 @@ const NAMED = STOPS.map((stop) => ({ ...stop, trainName: 'D6' }));
 function offeredAfterRestart(replica: Replica, fromStation: string): unknown[] {
   replica.checkpoint();
   replica.restart();
-  const question = searchQuestion({ line: RUN.line, date: RUN.date, fromStation, toStation: 'AOH' });
+  const question = searchQuestion(
+    new pb.QueryLineRequest({ line: RUN.line, date: RUN.date, fromStation, toStation: 'AOH' }),
+  );
   return pb.QueryLineResponse.decode(replica.ask(question)).offers.map(({ trainName }) => trainName);
 }
 
@@ -37,7 +39,7 @@ it('neither refuses nor amends a published run because of a name', () => {
 
 it('refuses a name that is too long', () => {
   const stops = STOPS.map((stop) => ({ ...stop, trainName: 'D'.repeat(65) }));
-  expect(planProblem(publish({ stops }).publish!)?.field).toBe('stops[0].train_name');
+  expect(planProblem(new pb.Publish(publish({ stops }).publish!))?.field).toBe('stops[0].train_name');
 });
 
 it('accepts names below their level, and stores the run without them', () => {

@@ -21,8 +21,6 @@ import { type Result, refuseWith } from '../refusals.js';
 import type { ApplyingCommand } from './applying.js';
 import { integerOf, refuseWhileMigrating } from './plain-commands.js';
 
-const EMPTY = new Uint8Array();
-
 /** A key as the operations so far have left it. */
 interface Draft {
   /** Undefined if the key was absent before the transaction. */
@@ -40,7 +38,7 @@ interface Step {
   readonly isWritten: boolean;
 }
 
-export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn.$Properties): Result {
+export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn): Result {
   const refused = refuseWhileMigrating(at) ?? refuseDividedTag(at, txn);
   if (refused !== undefined) return refused;
   if (!(keys instanceof TreeStore)) fail('a group counts revisions but has no key tree');
@@ -56,7 +54,7 @@ export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn.$Proper
     }
     return draft;
   };
-  const succeeded = (txn.conditions ?? []).every((each) => holds(at, each, draftOf(each.key)));
+  const succeeded = txn.conditions.every((each) => holds(at, each, draftOf(each.key)));
   const steps: Step[] = [];
   let resultBytes = 0;
   for (const operation of (succeeded ? txn.success : txn.failure) ?? []) {
@@ -71,7 +69,7 @@ export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn.$Proper
   return { kv: { revision: keys.revision, txn: { succeeded, results: steps.map(({ result }) => result) } } };
 }
 
-function refuseDividedTag({ state }: ApplyingCommand, txn: pb.KvTxn.$Properties): Result | undefined {
+function refuseDividedTag({ state }: ApplyingCommand, txn: pb.KvTxn): Result | undefined {
   const key = txnKeys(txn).find((each) => !state.owns(plainRouteKey(each)));
   if (key === undefined) return undefined;
   return refuseWith(
@@ -90,7 +88,7 @@ const refuseLargeResult = (): Result =>
 const revisionOf = ({ state }: ApplyingCommand, { stored }: Draft): number =>
   stored === undefined ? 0 : state.revisions.of(stored.revision);
 
-function holds(at: ApplyingCommand, condition: pb.KvCondition.$Properties, draft: Draft): boolean {
+function holds(at: ApplyingCommand, condition: pb.KvCondition, draft: Draft): boolean {
   const { OPERATOR_NOT_EQUAL, OPERATOR_LESS, OPERATOR_GREATER } = pb.KvCondition.Operator;
   const { operator, value, revision } = condition;
   let order: number;
@@ -103,11 +101,7 @@ function holds(at: ApplyingCommand, condition: pb.KvCondition.$Properties, draft
 }
 
 /** Changes the draft. @returns a refusal if the operation is rejected */
-function runOperation(
-  at: ApplyingCommand,
-  operation: pb.KvOperation.$Properties,
-  draft: Draft,
-): Step | Result {
+function runOperation(at: ApplyingCommand, operation: pb.KvOperation, draft: Draft): Step | Result {
   const { get, put, add, renew, acquire, leave } = operation;
   const existed = draft.value !== undefined;
   const expiryOf = (ttlMs: number | null | undefined): number => (ttlMs ? at.nowMs + ttlMs : 0);
@@ -117,22 +111,22 @@ function runOperation(
     draft.queue = withoutHolder(draft.queue);
     draft.isWritten = true;
   };
-  if (put) set(put.value ?? EMPTY, expiryOf(put.ttlMs));
+  if (put) set(put.value, expiryOf(put.ttlMs));
   else if (add) {
-    const sum = sumOf(operation.key ?? '', draft.value, add);
+    const sum = sumOf(operation.key, draft.value, add);
     if (typeof sum !== 'number') return sum;
     set(Buffer.from(String(sum)), existed ? draft.expiresMs : expiryOf(add.ttlMs));
   } else if (renew && existed) draft.expiresMs = expiryOf(renew.ttlMs);
   else if (operation.delete && existed) set(undefined, 0);
   else if (leave && leave.ticket === draft.queue.holder) set(undefined, 0);
-  else if (leave) draft.queue = withoutWaiter(draft.queue, leave.ticket ?? '');
+  else if (leave) draft.queue = withoutWaiter(draft.queue, leave.ticket);
   else if (acquire) {
     at.state.markers.add(ROW_LOCKS);
     const waiter = {
-      ticket: acquire.ticket ?? '',
-      value: acquire.value ?? EMPTY,
+      ticket: acquire.ticket,
+      value: acquire.value,
       expiresMs: expiryOf(acquire.ttlMs),
-      ttlMs: at.state.keys.storesTtls ? (acquire.ttlMs ?? 0) : 0,
+      ttlMs: at.state.keys.storesTtls ? acquire.ttlMs : 0,
     };
     if (!existed) {
       set(waiter.value, waiter.expiresMs);
@@ -155,13 +149,9 @@ function runOperation(
   return { result, isWritten };
 }
 
-function sumOf(
-  key: string,
-  value: Uint8Array | undefined,
-  add: pb.KvOperation.Add.$Properties,
-): number | Result {
+function sumOf(key: string, value: Uint8Array | undefined, add: pb.KvOperation.Add): number | Result {
   const present = value === undefined ? 0 : integerOf(value);
-  const sum = present + (add.by ?? 0);
+  const sum = present + add.by;
   const name = JSON.stringify(key);
   if (!Number.isSafeInteger(present) || !Number.isSafeInteger(sum)) {
     const message = `the value of ${name}, or the sum, is not an integer of magnitude below 2^53, so nothing was changed`;

@@ -38,10 +38,10 @@ export function decodeQueue(lock: string | undefined, nowMs: number): LockQueue 
   if (!lock) return NO_QUEUE;
   const row = pb.LockRow.decode(Buffer.from(lock, 'latin1'));
   const waiters = row.waiters.map(({ ticket, value, expiresMs, ttlMs }) => ({
-    ticket: ticket ?? '',
-    value: value ?? new Uint8Array(),
-    expiresMs: restartedExpiry(expiresMs ?? 0, ttlMs ?? 0, nowMs),
-    ttlMs: ttlMs ?? 0,
+    ticket,
+    value,
+    expiresMs: restartedExpiry(expiresMs, ttlMs, nowMs),
+    ttlMs,
   }));
   return { holder: row.holder, waiters: waiters.filter(({ expiresMs }) => expiresMs > nowMs) };
 }

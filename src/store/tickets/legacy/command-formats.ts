@@ -1,5 +1,5 @@
 /** Reads a command in an entry of an older format exactly as the releases of that format did, so that all replicas agree. */
-import { type Bodies, bodyOf, type CommandKind, kindOf } from '../../../proto/commands.js';
+import { bodyOf, type CommandKind, type DecodedBodies, kindOf } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
 import { usesLockQueue } from '../../../proto/kv-txn.js';
 import * as versions from '../../../proto/versions.js';
@@ -65,22 +65,22 @@ const omit = <Body>(format: number, ...fields: readonly (keyof Body)[]): Feature
 
 const omitFromStops = (
   format: number,
-  ...fields: readonly (keyof pb.StopTime.$Properties)[]
-): Feature<Pick<pb.Publish.$Properties, 'stops'>> => [
+  ...fields: readonly (keyof pb.StopTime)[]
+): Feature<Pick<pb.Publish, 'stops'>> => [
   format,
   ({ stops }) => {
-    for (const stop of stops ?? []) for (const field of fields) delete stop[field];
+    for (const stop of stops) for (const field of fields) delete stop[field];
   },
 ];
 
-const clearInLinks = (format: number, fields: object): Feature<pb.Purchase.$Properties> => [
+const clearInLinks = (format: number, fields: object): Feature<pb.Purchase> => [
   format,
   ({ links }) => {
-    for (const link of links ?? []) Object.assign(link, fields);
+    for (const link of links) Object.assign(link, fields);
   },
 ];
 
-const LATER: { readonly [Kind in CommandKind]?: readonly Feature<Bodies[Kind]>[] } = {
+const LATER: { readonly [Kind in CommandKind]?: readonly Feature<DecodedBodies[Kind]>[] } = {
   purchase: [
     omit(LEVEL_32, 'external'),
     clear(TTLS, { corrects: '' }),
@@ -90,15 +90,15 @@ const LATER: { readonly [Kind in CommandKind]?: readonly Feature<Bodies[Kind]>[]
     [
       LIFE_CYCLE,
       ({ passengers }) => {
-        for (const passenger of passengers ?? []) Object.assign(passenger, { seat: '', kind: '' });
+        for (const passenger of passengers) Object.assign(passenger, { seat: '', kind: '' });
       },
     ],
-    clear(TERMS, { refundTerms: null }),
+    omit(TERMS, 'refundTerms'),
     [LEDGER, (body) => Object.assign(body, { fares: [], currency: '' })],
-    [LONG_RUNS, ({ fromStop, toStop }) => Math.max(fromStop ?? 0, toStop ?? 0) < SHORT_RUN.stopsMax],
+    [LONG_RUNS, ({ fromStop, toStop }) => Math.max(fromStop, toStop) < SHORT_RUN.stopsMax],
   ],
   confirm: [omit(LEVEL_32, 'external')],
-  refund: [omit(FACTS, 'waiver'), clear(LEDGER, { owed: null })],
+  refund: [omit(FACTS, 'waiver'), omit(LEDGER, 'owed')],
   moneyBack: [clear(CORRECTIONS, { note: '' })],
   linked: [omit(DISRUPTIONS, 'keepsChange'), clear(FACTS, { prepaid: false, lastDepartureMs: 0 })],
   review: [[DISRUPTIONS, (body) => Object.assign(body, { changeFees: [] })]],
@@ -110,8 +110,7 @@ const LATER: { readonly [Kind in CommandKind]?: readonly Feature<Bodies[Kind]>[]
     [
       LONG_RUNS,
       ({ stops }) =>
-        (stops?.length ?? 0) <= SHORT_RUN.stopsMax &&
-        (stops?.at(-1)?.departureS ?? 0) <= SHORT_RUN.stopTimeSMax,
+        stops.length <= SHORT_RUN.stopsMax && (stops.at(-1)?.departureS ?? 0) <= SHORT_RUN.stopTimeSMax,
     ],
     omitFromStops(STOP_RULES, 'boarding', 'alighting', 'timezone'),
   ],
@@ -130,13 +129,13 @@ const LATER: { readonly [Kind in CommandKind]?: readonly Feature<Bodies[Kind]>[]
  * Removes the fields that the releases of an entry format did not know.
  * @returns false if those releases considered the command invalid
  */
-export function fitToFormat(command: pb.Command.$Properties, format: number): boolean {
+export function fitToFormat(command: pb.Command, format: number): boolean {
   const kind = format >= versions.ENTRY_FORMAT_MAX ? undefined : kindOf(command);
   return kind === undefined || fitKind(kind, bodyOf(command, kind), format);
 }
 
-function fitKind<Kind extends CommandKind>(kind: Kind, body: Bodies[Kind], format: number): boolean {
+function fitKind<Kind extends CommandKind>(kind: Kind, body: DecodedBodies[Kind], format: number): boolean {
   if (format < (FIRST_FORMAT_OF[kind] ?? 0)) return false;
-  const features: readonly Feature<Bodies[Kind]>[] = LATER[kind] ?? [];
+  const features: readonly Feature<DecodedBodies[Kind]>[] = LATER[kind] ?? [];
   return features.every(([first, adapt]) => format >= first || adapt(body) !== false);
 }

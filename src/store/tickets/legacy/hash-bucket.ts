@@ -90,8 +90,7 @@ export class HashBucket implements RequestLog {
 }
 
 /** Returns a copy, because the row may be part of a larger buffer. */
-export const decodePlain = (row: Uint8Array): Uint8Array =>
-  new Uint8Array(pb.PlainRow.decode(row).value ?? []);
+export const decodePlain = (row: Uint8Array): Uint8Array => new Uint8Array(pb.PlainRow.decode(row).value);
 
 /** @param row as `plainRequestRow` makes it */
 export function decodeKeyRecord(row: RowKey, value: Uint8Array): RequestRecord {

@@ -55,7 +55,7 @@ export class Effects {
   }
 
   /** Serialize the result immediately, because it shares objects with these counts. */
-  describe(): pb.AmendmentEffects.$Properties {
+  describe(): pb.AmendmentEffects {
     const refunds = [...this.#refunds]
       .sort(([a], [b]) => compareText(a, b))
       .map(([currency, amount]) => ({ currency, amount }));

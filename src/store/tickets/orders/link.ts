@@ -26,26 +26,26 @@ export interface Link {
   lost: number;
 }
 
-export const linkOf = (link: pb.OrderLink.$Properties): Link => ({
-  reference: link.reference ?? '',
-  kind: link.kind ?? '',
-  role: link.role ?? '',
-  share: link.share ?? 0,
-  untilMs: link.untilMs ?? 0,
-  departureMs: link.departureMs ?? 0,
-  arriveByMs: link.arriveByMs ?? 0,
+export const linkOf = (link: pb.OrderLink): Link => ({
+  reference: link.reference,
+  kind: link.kind,
+  role: link.role,
+  share: link.share,
+  untilMs: link.untilMs,
+  departureMs: link.departureMs,
+  arriveByMs: link.arriveByMs,
   ...(link.transferTimes && {
-    transferTimes: { beforeMs: link.transferTimes.beforeMs ?? 0, afterMs: link.transferTimes.afterMs ?? 0 },
+    transferTimes: { beforeMs: link.transferTimes.beforeMs, afterMs: link.transferTimes.afterMs },
   }),
-  returning: link.returning ?? false,
+  returning: link.returning,
   ...(link.booking && { booking: link.booking }),
   ...(link.lastDepartureMs && { lastDepartureMs: link.lastDepartureMs }),
   ...(link.keepsChange && { keepsChange: true }),
-  refund: link.refund ?? 0,
-  amount: link.amount ?? 0,
-  pendingMs: link.pendingMs ?? 0,
-  passengerIds: link.passengerIds ?? [],
-  lost: link.lost ?? 0,
+  refund: link.refund,
+  amount: link.amount,
+  pendingMs: link.pendingMs,
+  passengerIds: link.passengerIds,
+  lost: link.lost,
 });
 
 export const isPending = ({ pendingMs }: Link): boolean => pendingMs > 0;

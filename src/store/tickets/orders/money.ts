@@ -109,11 +109,7 @@ export function receivedBy(money: Money, payment: string, currency: string, shar
 }
 
 /** Whether a received payment matches the order's payment id, currency and price. @param shares the price of its other legs */
-export function fits(
-  { payment: own, currency, fares }: Money,
-  paid: pb.Paid.$Properties,
-  shares: number,
-): boolean {
+export function fits({ payment: own, currency, fares }: Money, paid: pb.Paid, shares: number): boolean {
   return (
     (own === '' || own === paid.payment) &&
     currency === paid.currency &&

@@ -166,7 +166,7 @@ export function describeHistory(
   { changes, told, untold }: OrderHistory,
   passengers: readonly string[],
   plan: RunPlan,
-): Pick<pb.Order.$Properties, 'changes' | 'told' | 'untold'> {
+): Pick<pb.Order, 'changes' | 'told' | 'untold'> {
   return {
     changes: changes.map(({ kind: { word }, atMs, amount, tickets, planVersion, reason }) => ({
       kind: word,

@@ -29,10 +29,10 @@ import {
 import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-history.js';
 import { storedTerms } from './stored-terms.js';
 
-export function decodeOrder(row: pb.OrderRow.$Properties): Order {
-  const states = [...(row.states ?? [])];
-  const passengers = row.passengers ?? [];
-  const seats = row.seats ?? [];
+export function decodeOrder(row: pb.OrderRow): Order {
+  const states = [...row.states];
+  const passengers = row.passengers;
+  const seats = row.seats;
   if (!states.every(isTicketStatus)) throw damage('an order row with an unknown ticket state');
   const isUnserved = row.wasQueued && seats.length === 0 && !states.includes(SOLD);
   if (
@@ -42,23 +42,23 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   )
     throw damage('an order row whose passengers, seats and states do not match');
   const order: Order = {
-    className: row.class ?? '',
-    boughtFrom: row.fromStop ?? 0,
-    boughtTo: row.toStop ?? 0,
-    createdMs: row.createdMs ?? 0,
-    deadlineMs: row.deadlineMs ?? 0,
+    className: row.class,
+    boughtFrom: row.fromStop,
+    boughtTo: row.toStop,
+    createdMs: row.createdMs,
+    deadlineMs: row.deadlineMs,
     passengers,
     seats,
     states,
     money: row.money ? decodeMoney(row.money, states.length) : undefined,
     history: row.changes && row.changes.length > 0 ? decodeHistory(row) : undefined,
     amended: row.amended ? decodeAmended(row.amended) : undefined,
-    choices: row.choices?.length ? row.choices.map(decodeChoice) : undefined,
-    revision: row.revision ?? 0,
-    soldBy: sharedSeller(row.soldBy ?? ''),
+    choices: row.choices.length ? row.choices.map(decodeChoice) : undefined,
+    revision: row.revision,
+    soldBy: sharedSeller(row.soldBy),
   };
-  if (row.checks?.length) order.checks = row.checks.map((check) => decodeCheck(check, states.length));
-  if (row.links?.length) order.links = row.links.map(linkOf);
+  if (row.checks.length) order.checks = row.checks.map((check) => decodeCheck(check, states.length));
+  if (row.links.length) order.links = row.links.map(linkOf);
   if (row.waitUntilMs) order.waitUntilMs = row.waitUntilMs;
   if (row.waitClosesMs) order.waitClosesMs = row.waitClosesMs;
   if (row.leftQueue) order.leftQueue = true;
@@ -69,10 +69,10 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     order.borrowed = { tickets, boughtFrom, boughtTo };
   }
   if (row.settleByMs) order.settleByMs = row.settleByMs;
-  if (row.waivers?.length)
+  if (row.waivers.length)
     order.waivers = row.waivers.map(({ passengerId, brokenAt }) => ({
-      passengerId: passengerId ?? '',
-      brokenAt: brokenAt ?? '',
+      passengerId,
+      brokenAt,
     }));
   if (row.reviewMs) order.reviewMs = row.reviewMs;
   if (row.correctedBy) order.correctedBy = row.correctedBy;
@@ -89,94 +89,87 @@ function sharedSeller(name: string): string {
   return lastSeller;
 }
 
-const decodeChoice = ({ kind, chosenSeat }: pb.ChoiceRow.$Properties): Choice => ({
-  kind: kind ?? '',
-  chosenSeat: chosenSeat ?? '',
+const decodeChoice = ({ kind, chosenSeat }: pb.ChoiceRow): Choice => ({
+  kind,
+  chosenSeat,
 });
 
-const decodeAmended = (row: pb.AmendedOrderRow.$Properties): AmendedOrder => ({
-  boughtVersion: row.boughtVersion ?? 0,
-  timedVersion: row.timedVersion ?? 0,
-  boughtSeats: row.boughtSeats ?? [],
-  withdrawnVersion: row.withdrawnVersion ?? 0,
-  delayStep: row.delayStep ?? 0,
+const decodeAmended = (row: pb.AmendedOrderRow): AmendedOrder => ({
+  boughtVersion: row.boughtVersion,
+  timedVersion: row.timedVersion,
+  boughtSeats: row.boughtSeats,
+  withdrawnVersion: row.withdrawnVersion,
+  delayStep: row.delayStep,
 });
 
-function decodeCheck({ ticket, atMs, by }: pb.CheckRow.$Properties, tickets: number): Check {
-  if ((ticket ?? 0) >= tickets) throw damage('an order row with a check of a ticket that it does not have');
-  return { ticket: ticket ?? 0, atMs: atMs ?? 0, by: by ?? '' };
+function decodeCheck({ ticket, atMs, by }: pb.CheckRow, tickets: number): Check {
+  if (ticket >= tickets) throw damage('an order row with a check of a ticket that it does not have');
+  return { ticket, atMs, by };
 }
 
 const isMoneyState = (state: number): state is MoneyState => state <= UNPAID;
 const isDebtState = (state: number): state is DebtState =>
   state === OWED || state === BACK || state === FAILED;
 
-function decodeMoney(row: pb.MoneyRow.$Properties, tickets: number): Money {
-  const state = row.state ?? 0;
-  const fares = row.fares ?? [];
+function decodeMoney(row: pb.MoneyRow, tickets: number): Money {
+  const state = row.state;
+  const fares = row.fares;
   if (!isMoneyState(state) || (fares.length !== tickets) !== (state === 0))
     throw damage('an order row whose money does not match its tickets');
   return {
     state,
-    currency: row.currency ?? '',
+    currency: row.currency,
     fares,
-    payment: row.payment ?? '',
-    lateMs: row.lateMs ?? 0,
-    paid: row.paid ?? 0,
-    kept: row.kept ?? 0,
-    debts: (row.debts ?? []).map(decodeDebt),
+    payment: row.payment,
+    lateMs: row.lateMs,
+    paid: row.paid,
+    kept: row.kept,
+    debts: row.debts.map(decodeDebt),
     refundTerms: storedTerms(row.refundTerms),
   };
 }
 
-function decodeDebt(row: pb.DebtRow.$Properties): Debt {
-  const state = row.state ?? 0;
+function decodeDebt(row: pb.DebtRow): Debt {
+  const state = row.state;
   if (!isDebtState(state)) throw damage('an order row with an unknown state of a debt');
   return {
     state,
-    payment: row.payment ?? '',
-    amount: row.amount ?? 0,
-    currency: row.currency ?? '',
-    atMs: row.atMs ?? 0,
-    surplus: row.surplus ?? false,
-    refund: row.refund ?? '',
-    failure: row.failure ?? '',
+    payment: row.payment,
+    amount: row.amount,
+    currency: row.currency,
+    atMs: row.atMs,
+    surplus: row.surplus,
+    refund: row.refund,
+    failure: row.failure,
     ...(row.note && { note: row.note }),
-    ...(row.passengerIds?.length && {
+    ...(row.passengerIds.length && {
       passengerIds: row.passengerIds,
-      fee: row.fee ?? 0,
-      waiver: row.waiver ?? '',
+      fee: row.fee,
+      waiver: row.waiver,
     }),
   };
 }
 
-function decodeHistory({ changes, told, untold }: pb.OrderRow.$Properties): OrderHistory {
+function decodeHistory({ changes, told, untold }: pb.OrderRow): OrderHistory {
   return {
-    changes: (changes ?? []).map(decodeChange),
-    told: told ?? 0,
-    untold: (untold ?? []).map(({ revision, failure }) => ({
-      revision: revision ?? 0,
+    changes: changes.map(decodeChange),
+    told,
+    untold: untold.map(({ revision, failure }) => ({
+      revision,
       failure: failure || NO_CONTACT,
     })),
   };
 }
 
-function decodeChange({
-  kind,
-  atMs,
-  amount,
-  tickets,
-  planVersion,
-  reason,
-}: pb.ChangeRow.$Properties): Change {
-  const known = changeKind(kind ?? 0);
+function decodeChange({ kind, atMs, amount, tickets, planVersion, reason }: pb.ChangeRow): Change {
+  const known = changeKind(kind);
   if (known === undefined) throw damage('an order row with an unknown change');
   return {
     kind: known,
-    atMs: atMs ?? 0,
-    amount: amount ?? 0,
-    tickets: tickets ?? [],
-    planVersion: planVersion ?? 0,
+    atMs,
+    amount,
+    tickets,
+    planVersion,
     ...(reason && { reason }),
   };
 }

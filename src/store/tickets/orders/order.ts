@@ -10,7 +10,7 @@ import type { Delays } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
 import type { BoughtJourney, RunPlan } from '../run-plan.js';
 import type { Holding } from '../seats/inventory.js';
-import { type Link, linkOf } from './link.js';
+import type { Link } from './link.js';
 import { CLOSING, describeMoney, type Money, PAID, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
 import {
@@ -111,9 +111,9 @@ export interface Choice {
   readonly chosenSeat: string;
 }
 
-export const choiceOf = ({ kind, seat }: pb.Passenger.$Properties): Choice => ({
-  kind: kind ?? '',
-  chosenSeat: seat ?? '',
+export const choiceOf = ({ kind, seat }: pb.Passenger): Choice => ({
+  kind,
+  chosenSeat: seat,
 });
 
 /** How an order relates to the versions of its run's plan. */
@@ -311,7 +311,7 @@ export function describeOrder(
   if (described.waiting && order.awaitsPrepayment) described.waiting.unpaid = true;
   if (described.waiting && order.waitClosesMs) described.waiting.untilMs = order.waitClosesMs;
   if (described.waiting && order.leftQueue) described.waiting.closed = true;
-  if (order.links !== undefined) described.links = order.links.map(linkOf);
+  if (order.links !== undefined) described.links = order.links.map((link) => ({ ...link }));
   if (order.correctedBy !== undefined)
     described.correctedBy = formatOrderReference({ line, train, date, orderId: order.correctedBy });
   if (order.waivers !== undefined) described.waivers = order.waivers;
@@ -363,9 +363,7 @@ export function stopRulesOf(
   return labelJourney(rules, from, to);
 }
 
-type StopRules = Required<
-  Pick<pb.Order.$Properties, 'fromTimezone' | 'toTimezone' | 'boarding' | 'alighting'>
->;
+type StopRules = Required<Pick<pb.Order, 'fromTimezone' | 'toTimezone' | 'boarding' | 'alighting'>>;
 
 /** The fields of an order that are saved with a command's response, which is replayed if the command is retried. */
 export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties {

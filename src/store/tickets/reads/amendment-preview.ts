@@ -23,11 +23,11 @@ import type { RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 import type { TicketMachine } from '../ticket-machine.js';
 
-const bucketOf = ({ run }: pb.Amend.$Properties): BucketId =>
+const bucketOf = ({ run }: pb.Amend): BucketId =>
   runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? '');
 
 /** @throws RailkvError INVALID_REQUEST, EPOCH_STALE */
-export function missingPreview({ state }: TicketMachine, amend: pb.Amend.$Properties): readonly BucketId[] {
+export function missingPreview({ state }: TicketMachine, amend: pb.Amend): readonly BucketId[] {
   refuseProblem(amendProblem(amend));
   const missing = state.missingOfLine(amend.run?.line ?? '');
   return missing.length > 0 ? missing : state.missingRuns([bucketOf(amend)], 'orders');
@@ -40,7 +40,7 @@ export function missingPreview({ state }: TicketMachine, amend: pb.Amend.$Proper
  */
 export function previewAmend(
   { state }: TicketMachine,
-  amend: pb.Amend.$Properties,
+  amend: pb.Amend,
   nowMs: number,
   format: number = ENTRY_FORMAT_MAX,
 ): pb.PreviewAmendResponse.$Properties {
@@ -50,7 +50,7 @@ export function previewAmend(
   const rules = rulesAfter(state.markers, format);
   const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs), rules);
   if (!isPlan(next)) throw errorOf(next);
-  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? [], rules);
+  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks, rules);
   return { planVersion: plan.version, changesPlan: next !== plan, ...effects };
 }
 
@@ -60,7 +60,7 @@ function effectsOf(
   changesPlan: boolean,
   released: readonly string[],
   rules: GroupRules,
-): Pick<pb.PreviewAmendResponse.$Properties, 'effects' | 'waiting'> {
+): Pick<pb.PreviewAmendResponse, 'effects' | 'waiting'> {
   const inventories = run.inventoriesFor(plan, released);
   const [effects, waiting] = [new Effects(), new Effects()];
   const staged = [...run.requests.orderRowsAfter('')]

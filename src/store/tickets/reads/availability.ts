@@ -16,10 +16,10 @@ import { scheduleIdOf } from './timetable-pages.js';
 /** Returns the runs of the dates that follow the cursor. The indexes of the group's lines must be loaded. */
 export function runsAfter(
   state: TicketState,
-  cursor: pb.AvailabilityCursor.$Properties,
+  cursor: pb.AvailabilityCursor,
   dates: ReadonlySet<string>,
 ): RunRevision[] {
-  const [after, nextRun] = [cursor.revision ?? 0, cursor.nextRun ?? ''];
+  const [after, nextRun] = [cursor.revision, cursor.nextRun];
   state.runs.updateLineIndexes();
   return state.groupLines.names
     .flatMap((line) => changedOnDates(state.line(line), nextRun === '' ? after : after - 1, dates))
@@ -31,7 +31,7 @@ export function runsAfter(
 export function availabilityOf(
   state: TicketState,
   { bucket, line, train: name, date, revision }: RunRevision,
-): pb.RunAvailability.$Properties {
+): pb.RunAvailability {
   const run = state.runs.get(bucket);
   const train = state.line(line).trains.get(name)!;
   const listed = train.dates.get(date)!;
@@ -54,7 +54,7 @@ export function availabilityOf(
   };
 }
 
-function classesOf(run: Run): pb.ClassAvailability.$Properties[] {
+function classesOf(run: Run): pb.ClassAvailability[] {
   const stops = run.presentPlan.stops.length;
   if (stops > TABLE_STOPS_MAX) return [];
   return [...run.classes]

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { TTL_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { addDays } from '../../../rules/dates.js';
 import { lineBucket, runBucket } from '../buckets.js';
@@ -89,7 +90,7 @@ it("lists only a line's last dates", () => {
   const replica = new Replica();
   for (const date of DATES.slice(0, 4).reverse()) replica.one(T0, publish({ run: { ...RUN, date } }));
   replica.one(T0, publish({ run: { ...RUN, train: 'Z9' } }));
-  const { runs } = listRuns(replica.machine, { line: RUN.line, lastDates: 2 });
+  const { runs } = listRuns(replica.machine, new pb.ListRunsRequest({ line: RUN.line, lastDates: 2 }));
   expect(runs?.map(({ run }) => run?.date)).toEqual(DATES.slice(2, 4));
 });
 

@@ -127,7 +127,7 @@ function* changedKeys(
 }
 
 function keysPage(state: TicketState, read: FeedRead): Page {
-  const keys: pb.ChangedKey.$Properties[] = [];
+  const keys: pb.ChangedKey[] = [];
   let bytes = 0;
   for (const entry of changedKeys(state, read)) {
     if (keys.length === read.limit || bytes >= PAGE_VALUE_BYTES)

@@ -21,7 +21,7 @@ import type { TicketState } from '../ticket-state.js';
 import type { PreparedAnswer, Question } from './question.js';
 import { limitOf } from './reads.js';
 
-function checkQuery(request: pb.QueryLineRequest.$Properties): void {
+function checkQuery(request: pb.QueryLineRequest): void {
   const { line, fromStation, toStation, date } = request;
   for (const [field, text] of [
     ['line', line],
@@ -41,11 +41,11 @@ interface Leg extends Trip {
  * Searches for the trains between two stations on a date, ordered by departure. It includes runs that started on an earlier date
  * and reach the station after midnight.
  */
-export function searchQuestion(request: pb.QueryLineRequest.$Properties): Question {
+export function searchQuestion(request: pb.QueryLineRequest): Question {
   const { line, fromStation, toStation, date, train } = request;
   return {
     name: JSON.stringify([line, fromStation, toStation, date, train]),
-    line: line ?? '',
+    line,
     check: () => checkQuery(request),
     prepare: (index) => new SearchAnswer(index.line, findLegs(index, request)),
   };
@@ -130,16 +130,16 @@ class Offer {
   }
 }
 
-function findLegs(index: LineIndex, request: pb.QueryLineRequest.$Properties): Leg[] {
-  const only = request.train ?? '';
+function findLegs(index: LineIndex, request: pb.QueryLineRequest): Leg[] {
+  const only = request.train;
   const origins = new Map<number, string>();
   const daysBefore = (days: number): string => {
-    const known = origins.get(days) ?? addDays(request.date ?? '', -days);
+    const known = origins.get(days) ?? addDays(request.date, -days);
     origins.set(days, known);
     return known;
   };
   const legs: Leg[] = [];
-  const trips = index.tripsBetween(request.fromStation ?? '', request.toStation ?? '');
+  const trips = index.tripsBetween(request.fromStation, request.toStation);
   for (const { train, number, pattern, from, to } of trips) {
     const origin = pattern.stops[from]!;
     const around = daysAround(origin);
@@ -194,19 +194,19 @@ const DESCRIBED_RUNS_MAX = 64;
 
 export function missingListRuns(
   { state }: TicketMachine,
-  request: pb.ListRunsRequest.$Properties,
+  request: pb.ListRunsRequest | pb.GetTimetableRequest,
 ): readonly BucketId[] {
   if (!isName(request.line))
     refuseProblem({ field: 'line', message: 'must be 1 to 64 printable characters' });
-  return state.missingOfLine(request.line ?? '');
+  return state.missingOfLine(request.line);
 }
 
 /** Lists runs in (train, date) order, from the line's index. @throws RailkvError INVALID_REQUEST */
 export function listRuns(
   machine: TicketMachine,
-  request: pb.ListRunsRequest.$Properties,
+  request: pb.ListRunsRequest,
 ): pb.ListRunsResponse.$Properties {
-  const line = request.line ?? '';
+  const line = request.line;
   const { markEmpty, describeEmpty } = request;
   const runsMax = describeEmpty ? DESCRIBED_RUNS_MAX : markEmpty ? MARKED_RUNS_MAX : LIST_LIMIT_MAX;
   const limit = Math.min(limitOf(request.limit, runsMax), runsMax);
@@ -217,8 +217,8 @@ export function listRuns(
     if (date && !isDate(date))
       refuseProblem({ field, message: 'must be empty or a date such as 2026-12-01' });
   const isNear = nearDateFilter(request.nearDate);
-  const afterTrain = request.afterTrain ?? '';
-  const afterDate = request.afterDate ?? '';
+  const afterTrain = request.afterTrain;
+  const afterDate = request.afterDate;
   const runs: pb.RunSummary.$Properties[] = [];
   const trains = machine.state.line(line).inOrder();
   const wanted = wantedDates(trains, request);
@@ -261,7 +261,7 @@ function emptyRunOf(
 /** Returns the dates to list in order, or undefined for all. */
 function wantedDates(
   trains: readonly Train[],
-  { date, lastDates }: pb.ListRunsRequest.$Properties,
+  { date, lastDates }: pb.ListRunsRequest,
 ): string[] | undefined {
   if (date) return [date];
   if (!lastDates) return undefined;

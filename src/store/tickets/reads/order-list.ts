@@ -5,7 +5,7 @@
 
 import { compareText } from '../../../env/sorted.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { sellerOf } from '../../../rules/orders/sellers.js';
 import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
@@ -29,10 +29,10 @@ const PAGE_ROWS_MAX = 1024;
 /** @throws RailkvError INVALID_REQUEST, EPOCH_STALE */
 export function missingOrderList(
   machine: TicketMachine,
-  { run, passengerId }: pb.ListOrdersRequest.$Properties,
+  { run, passengerId }: pb.ListOrdersRequest,
 ): readonly BucketId[] {
   if (passengerId) refuseProblem(nameProblem('passenger_id', passengerId));
-  return missingOrder(machine, { order: { run: run ?? null } });
+  return missingOrder(machine, new pb.GetOrderRequest({ order: { run: run ?? null } }));
 }
 
 /**
@@ -41,17 +41,17 @@ export function missingOrderList(
  */
 export function listOrders(
   { state }: TicketMachine,
-  request: pb.ListOrdersRequest.$Properties,
+  request: pb.ListOrdersRequest,
   seller?: string,
 ): pb.ListOrdersResponse.$Properties {
-  const key = request.run ?? {};
-  const run = state.runs.get(bucketOf(state.line(key.line ?? ''), key));
+  const key = request.run ?? new pb.RunKey();
+  const run = state.runs.get(bucketOf(state.line(key.line), key));
   const { plan } = run;
   if (plan === undefined)
     throw new RailkvError('RUN_NOT_FOUND', 'no such run is published: check train and date');
   const { records, next } = request.passengerId
     ? { records: run.requests.liveOrdersOf(request.passengerId), next: '' }
-    : pageAfter(run.requests, toLatin1(request.after ?? new Uint8Array()), seller !== undefined);
+    : pageAfter(run.requests, toLatin1(request.after), seller !== undefined);
   return {
     orders: records
       .filter(({ requestId }) => !request.orderId || requestId === request.orderId)

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { KEY_RANGES_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { MemoryDisk } from '../../memory/memory-disk.js';
 import type { GroupState } from '../../state/group-state.js';
@@ -58,7 +58,7 @@ class Keys {
     request: pb.KvScanRequest.$Properties,
     withServiceKeys = true,
   ): Promise<pb.KvScanResponse.$Properties> {
-    return kvScan(this.#machine, request, withServiceKeys);
+    return kvScan(this.#machine, new pb.KvScanRequest(request), withServiceKeys);
   }
 
   async names(

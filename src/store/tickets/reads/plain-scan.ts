@@ -23,12 +23,12 @@ const SERVICE_ROWS: Stretch = { from: plainRow(SERVICE_KEYS.from), to: plainRow(
 /** @throws RailkvError EPOCH_STALE */
 export function missingKvScan(
   { state, splitOrdered }: TicketMachine,
-  request: pb.KvScanRequest.$Properties,
+  request: pb.KvScanRequest,
 ): readonly BucketId[] {
   // During a split, the key tree is cut before the replica has its new epoch. A caller with the old route would mistake the end
   // of the cut tree for the end of the old range, and would skip every key of the new group.
   if (splitOrdered !== undefined) throw new RailkvError('EPOCH_STALE', 'the group is being split');
-  state.refuseForeign(plainRouteKey(request.from ?? ''));
+  state.refuseForeign(plainRouteKey(request.from));
   return state.missingResident();
 }
 
@@ -39,7 +39,7 @@ export function missingKvScan(
  */
 export function kvScan(
   machine: TicketMachine,
-  request: pb.KvScanRequest.$Properties,
+  request: pb.KvScanRequest,
   withServiceKeys: boolean,
 ): pb.KvScanResponse.$Properties {
   if (!machine.canSplitKeys)
@@ -50,8 +50,8 @@ export function kvScan(
     );
   const { keys, revisions } = machine.state;
   const limit = limitOf(request.limit, SCAN_LIMIT_DEFAULT);
-  const asked = { from: plainRow(request.from ?? ''), to: request.to ? plainRow(request.to) : ROWS_END };
-  const pairs: NonNullable<pb.KvScanResponse.$Properties['pairs']> = [];
+  const asked = { from: plainRow(request.from), to: request.to ? plainRow(request.to) : ROWS_END };
+  const pairs: pb.KvPair.$Properties[] = [];
   let bytes = 0;
   for (const { from, to } of withServiceKeys ? [asked] : aroundServiceKeys(asked))
     for (const entry of keys.tree?.plainKeys(treeKeyOf(from), treeKeyOf(to)) ?? []) {

@@ -20,11 +20,11 @@ const HOUR_S = 3600;
 /** Reads as a service does: load what is missing, then answer. A restart before it, so that nothing is loaded yet. */
 function query(replica: Replica, request: pb.QueryLineRequest.$Properties): pb.TrainOffer.$Properties[] {
   replica.restart();
-  return pb.QueryLineResponse.decode(replica.ask(searchQuestion(request))).offers;
+  return pb.QueryLineResponse.decode(replica.ask(searchQuestion(new pb.QueryLineRequest(request)))).offers;
 }
 
 const getRun = (replica: Replica, request: pb.GetRunRequest.$Properties): pb.GetRunResponse =>
-  pb.GetRunResponse.decode(replica.ask(runQuestion(request)));
+  pb.GetRunResponse.decode(replica.ask(runQuestion(new pb.GetRunRequest(request))));
 
 const QUERY = { line: 'jinghu', fromStation: 'JNK', toStation: 'AOH', date: '2026-12-01' };
 
@@ -130,7 +130,9 @@ describe('the query of a line', () => {
   });
 
   it('is refused when it is malformed', () => {
-    expect(() => new Replica().ask(searchQuestion({ ...QUERY, date: 'soon' }))).toThrow(/date/);
+    expect(() =>
+      new Replica().ask(searchQuestion(new pb.QueryLineRequest({ ...QUERY, date: 'soon' }))),
+    ).toThrow(/date/);
   });
 });
 
@@ -142,8 +144,8 @@ describe('the list of runs', () => {
         replica.one(T0, publish({ run: { ...RUN, train, date } }));
     replica.restart();
     const page = (request: pb.ListRunsRequest.$Properties) => {
-      replica.load(() => missingListRuns(replica.machine, request));
-      const { runs, more } = listRuns(replica.machine, request);
+      replica.load(() => missingListRuns(replica.machine, new pb.ListRunsRequest(request)));
+      const { runs, more } = listRuns(replica.machine, new pb.ListRunsRequest(request));
       return [(runs ?? []).map(({ run }) => `${run?.train} ${run?.date}`), more];
     };
     expect(page({ line: 'jinghu', limit: 3 })).toEqual([

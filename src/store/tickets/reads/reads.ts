@@ -20,22 +20,22 @@ import type { PreparedAnswer, Question } from './question.js';
 import { seatMapOf } from './seat-map.js';
 
 /** The bucket of a run. The train may be given by its published name or by one of its numbers. */
-export function bucketOf(index: LineIndex, { train, date }: pb.RunKey.$Properties): BucketId {
-  return runBucket(index.line, index.resolve(train ?? '', date ?? '') ?? train ?? '', date ?? '');
+export function bucketOf(index: LineIndex, { train, date }: pb.RunKey): BucketId {
+  return runBucket(index.line, index.resolve(train, date) ?? train ?? '', date);
 }
 
 // --- one run ---
 
 /** Reads the plan and the seat counts of a run. The response is RUN_NOT_FOUND if the run is not published. */
-export function runQuestion({ run, seatMap }: pb.GetRunRequest.$Properties): Question {
-  const { line, train, date } = run ?? {};
+export function runQuestion({ run, seatMap }: pb.GetRunRequest): Question {
+  const { line, train, date } = run ?? new pb.RunKey();
   return {
     name: JSON.stringify(
       seatMap ? [line, train, date, [seatMap.fromStop, seatMap.toStop]] : [line, train, date],
     ),
-    line: line ?? '',
+    line,
     check: () => refuseProblem(runProblem('run', run)),
-    prepare: (index) => new RunAnswer(bucketOf(index, run ?? {}), seatMap),
+    prepare: (index) => new RunAnswer(bucketOf(index, run ?? new pb.RunKey()), seatMap),
   };
 }
 
@@ -46,7 +46,7 @@ class RunAnswer implements PreparedAnswer {
 
   constructor(
     bucket: BucketId,
-    private readonly journey: pb.GetRunRequest.$Properties['seatMap'],
+    private readonly journey: pb.GetRunRequest['seatMap'],
   ) {
     this.runs = [bucket];
   }
@@ -81,11 +81,11 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
     planVersion: plan.version,
     amendments: plan.amendments.map(({ reason, atMs, sinceMs, addedStops }, at) => ({
       version: at + 2,
-      reason: reason ?? '',
-      atMs: atMs ?? 0,
-      sinceMs: sinceMs ?? 0,
+      reason,
+      atMs,
+      sinceMs,
       droppedStops: droppedBy(plan, at + 2),
-      addedStops: addedStops ?? [],
+      addedStops,
     })),
     cancelled: plan.cancelled,
     closedBefore: closedBefore(plan),
@@ -93,7 +93,7 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
 }
 
 /** A cancellation closes every stop, so only the previous plan shows where the train would have been offered. */
-export function closedBefore(plan: RunPlan): pb.ClosedStops.$Properties | null {
+export function closedBefore(plan: RunPlan): pb.ClosedStops | null {
   if (!plan.cancelled) return null;
   const { stops } = plan.at(plan.version - 1);
   const boarding = stops.flatMap((stop, at) => (mayBoard(stop) ? [] : at));
@@ -111,7 +111,7 @@ function droppedBy(plan: RunPlan, version: number): number[] {
     .map((at) => plan.indexOf(at, before.version));
 }
 
-function inventoryOf(run: Run): pb.ClassInventory.$Properties[] {
+function inventoryOf(run: Run): pb.ClassInventory[] {
   const present = [...run.classes].filter(([, each]) => each.published > 0 || each.hasDisplaced);
   return present.map(([name, inventory]) => ({
     class: name,
@@ -126,16 +126,11 @@ function inventoryOf(run: Run): pb.ClassInventory.$Properties[] {
 
 // --- one order ---
 
-export function missingOrder(
-  { state }: TicketMachine,
-  request: pb.GetOrderRequest.$Properties,
-): readonly BucketId[] {
+export function missingOrder({ state }: TicketMachine, request: pb.GetOrderRequest): readonly BucketId[] {
   refuseProblem(runProblem('order.run', request.order?.run));
-  const run = request.order?.run ?? {};
-  const missing = state.missingOfLine(run.line ?? '');
-  return missing.length > 0
-    ? missing
-    : state.missingRuns([bucketOf(state.line(run.line ?? ''), run)], 'orders');
+  const run = request.order?.run ?? new pb.RunKey();
+  const missing = state.missingOfLine(run.line);
+  return missing.length > 0 ? missing : state.missingRuns([bucketOf(state.line(run.line), run)], 'orders');
 }
 
 /**
@@ -145,12 +140,12 @@ export function missingOrder(
 export function getOrder(
   { state }: TicketMachine,
   caller: string,
-  request: pb.GetOrderRequest.$Properties,
+  request: pb.GetOrderRequest,
   /** An order that may be deleted before this time counts as deleted already. */
   keptUntilMs = 0,
 ): pb.GetOrderResponse.$Properties {
-  const key = request.order?.run ?? {};
-  const run = state.runs.get(bucketOf(state.line(key.line ?? ''), key));
+  const key = request.order?.run ?? new pb.RunKey();
+  const run = state.runs.get(bucketOf(state.line(key.line), key));
   const record = run.requests.get(requestRow(caller, request.order?.orderId ?? ''));
   if (!isOrder(record) || (record.untilMs > 0 && record.untilMs < keptUntilMs))
     throw new RailkvError('ORDER_NOT_FOUND', 'you have no such order: check the reference');
@@ -160,20 +155,14 @@ export function getOrder(
 
 // --- plain keys ---
 
-export function missingKvGet(
-  { state }: TicketMachine,
-  request: pb.KvGetRequest.$Properties,
-): readonly BucketId[] {
+export function missingKvGet({ state }: TicketMachine, request: pb.KvGetRequest): readonly BucketId[] {
   refuseProblem(keyProblem(request.key));
-  state.refuseForeign(plainRouteKey(request.key ?? ''));
-  return state.missingOfKey(request.key ?? '');
+  state.refuseForeign(plainRouteKey(request.key));
+  return state.missingOfKey(request.key);
 }
 
-export function kvGet(
-  { state }: TicketMachine,
-  request: pb.KvGetRequest.$Properties,
-): pb.KvGetResponse.$Properties {
-  const stored = state.keys.read(request.key ?? '');
+export function kvGet({ state }: TicketMachine, request: pb.KvGetRequest): pb.KvGetResponse.$Properties {
+  const stored = state.keys.read(request.key);
   return stored === undefined ? { found: false } : { found: true, ...stored };
 }
 

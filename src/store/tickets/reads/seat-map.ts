@@ -4,8 +4,8 @@ import type { pb } from '../../../proto/index.js';
 import type { Run } from '../runs/run.js';
 
 /** @throws RailkvError INVALID_REQUEST if the run does not have the journey */
-export function seatMapOf(run: Run, journey: pb.SeatMapRequest.$Properties): pb.SeatMap.$Properties {
-  const [from, to] = [journey.fromStop ?? 0, journey.toStop ?? 0];
+export function seatMapOf(run: Run, journey: pb.SeatMapRequest): pb.SeatMap {
+  const [from, to] = [journey.fromStop, journey.toStop];
   const { segments } = run.presentPlan;
   if (from >= to || to > segments)
     throw new RailkvError(

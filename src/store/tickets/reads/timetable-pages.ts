@@ -26,10 +26,10 @@ export function scheduleIdOf(pattern: Pattern): string {
 
 export function timetablePage(
   index: LineIndex,
-  request: pb.GetTimetableRequest.$Properties,
+  request: pb.GetTimetableRequest,
 ): pb.GetTimetableResponse.$Properties {
-  const afterTrain = request.afterTrain ?? '';
-  const known = request.knownHashes ?? [];
+  const afterTrain = request.afterTrain;
+  const known = request.knownHashes;
   const kept = headers.get(index.timetable) ?? new Map<string, PageHeader>();
   const cached = kept.get(afterTrain);
   if (cached !== undefined && known.includes(cached.hash)) return { ...cached };

@@ -54,22 +54,22 @@ export function recordOf(
   key: RowKey,
   caller: string,
   requestId: string,
-  request: pb.RequestRow.$Properties,
+  request: pb.RequestRow,
 ): RequestRecord {
   return {
     key,
     caller,
     requestId,
-    hash: { low: request.hashLow ?? 0, high: request.hashHigh ?? 0 },
-    notAfterMs: request.notAfterMs ?? 0,
-    group: request.group ?? 0,
-    index: request.index ?? 0,
+    hash: { low: request.hashLow, high: request.hashHigh },
+    notAfterMs: request.notAfterMs,
+    group: request.group,
+    index: request.index,
     outcome: outcomeOf(request),
-    untilMs: request.untilMs ?? 0,
+    untilMs: request.untilMs,
   };
 }
 
-function outcomeOf(row: pb.RequestRow.$Properties): Outcome {
+function outcomeOf(row: pb.RequestRow): Outcome {
   if (row.order) return { kind: 'order', order: decodeOrder(row.order) };
   if (row.abandoned) return { kind: 'abandoned' };
   if (row.answer) return { kind: 'answer', bytes: new Uint8Array(row.answer) };

@@ -97,15 +97,14 @@ export class IndexPage {
     let start = 0;
     for (const row of pb.RunIndexRows.decode(Buffer.from(packed.rows, 'latin1')).rows) {
       const terms: number[] = [];
-      for (const end = start + (row.termCount ?? 0); start < end; start += 1)
-        terms.push(packed.terms[start]!);
+      for (const end = start + row.termCount; start < end; start += 1) terms.push(packed.terms[start]!);
       this.#rows.push({
-        key: toLatin1(row.key ?? new Uint8Array()),
+        key: toLatin1(row.key),
         page: this,
-        hash: { high: row.hashHigh ?? 0, low: row.hashLow ?? 0 },
+        hash: { high: row.hashHigh, low: row.hashLow },
         terms,
         summary: decodeSummary(row.summary),
-        revision: row.revision ?? 0,
+        revision: row.revision,
       });
     }
     return this.#rows;
@@ -141,7 +140,7 @@ export class IndexPage {
     const terms = Buffer.allocUnsafe(4 * rows.reduce((count, row) => count + row.terms.length, 0));
     const view = new DataView(terms.buffer, terms.byteOffset, terms.length);
     let at = 0;
-    const encoded = rows.map((row): pb.RunIndexRows.Row.$Properties => {
+    const encoded = rows.map((row): pb.RunIndexRows.Row => {
       for (const term of row.terms) {
         view.setInt32(at, term, true);
         at += 4;
@@ -164,18 +163,18 @@ export class IndexPage {
   }
 }
 
-function encodeSummary(summary: Summary): pb.RunIndexSummary.$Properties | null {
+function encodeSummary(summary: Summary): pb.RunIndexSummary | null {
   if (summary === NO_SUMMARY) return null;
   const { sweepMs, holdMs, tasks } = summary;
   return { sweepMs, holdMs, owes: [...tasks.counts], owedSinceMs: [...tasks.sinceMs] };
 }
 
-function decodeSummary(summary: pb.RunIndexSummary.$Properties | null | undefined): Summary {
+function decodeSummary(summary: pb.RunIndexSummary | null | undefined): Summary {
   if (!summary) return NO_SUMMARY;
-  const tasks = { counts: summary.owes ?? [], sinceMs: summary.owedSinceMs ?? [] };
+  const tasks = { counts: summary.owes, sinceMs: summary.owedSinceMs };
   return {
-    sweepMs: summary.sweepMs ?? 0,
-    holdMs: summary.holdMs ?? 0,
+    sweepMs: summary.sweepMs,
+    holdMs: summary.holdMs,
     tasks: hasTasks(tasks) ? tasks : NO_TASKS,
   };
 }

@@ -108,30 +108,30 @@ export class LineIndex {
     return index;
   }
 
-  #adoptTrain(row: pb.TrainRow.$Properties, shared: (text: string) => string): void {
-    const train = this.#trainOf(row.train ?? '');
-    for (const { stops, timezone } of row.patterns ?? [])
-      this.#addPattern(train, makePattern(stopsOf(stops), timezone ?? ''));
-    for (const { date, pattern, dayStartMs, ...summary } of row.dates ?? []) {
+  #adoptTrain(row: pb.TrainRow, shared: (text: string) => string): void {
+    const train = this.#trainOf(row.train);
+    for (const { stops, timezone } of row.patterns)
+      this.#addPattern(train, makePattern(stopsOf(stops), timezone));
+    for (const { date, pattern, dayStartMs, ...summary } of row.dates) {
       const run = {
-        date: shared(date ?? ''),
-        pattern: pattern ?? 0,
-        dayStartMs: dayStartMs ?? 0,
+        date: shared(date),
+        pattern,
+        dayStartMs,
         ...summary,
       };
       train.dates.set(run.date, run);
     }
   }
 
-  #adoptDue(key: RowKey, row: pb.DueRow.$Properties): void {
-    const train = row.train ?? '';
-    const date = row.date ?? '';
+  #adoptDue(key: RowKey, row: pb.DueRow): void {
+    const train = row.train;
+    const date = row.date;
     this.due.set(key, {
       bucket: runBucket(this.line, train, date),
       train,
       date,
-      deadlineMs: row.deadlineMs ?? 0,
-      tasks: row.owes?.length ? { counts: row.owes, sinceMs: row.owedSinceMs ?? [] } : NO_TASKS,
+      deadlineMs: row.deadlineMs,
+      tasks: row.owes.length ? { counts: row.owes, sinceMs: row.owedSinceMs } : NO_TASKS,
     });
   }
 

@@ -224,12 +224,14 @@ describe('Retire', () => {
     send(replica, LATER, seal(), retire());
     for (const treat of ['checkpoint', 'restart'] as const) {
       replica[treat]();
-      const search = searchQuestion({
-        line: RUN.line,
-        fromStation: 'VNP',
-        toStation: 'AOH',
-        date: next!.date,
-      });
+      const search = searchQuestion(
+        new pb.QueryLineRequest({
+          line: RUN.line,
+          fromStation: 'VNP',
+          toStation: 'AOH',
+          date: next!.date,
+        }),
+      );
       expect(pb.QueryLineResponse.decode(replica.ask(search)).offers).toHaveLength(1);
       expect(replica.machine.state.line(RUN.line).trains.get(RUN.train)?.patterns).toHaveLength(1);
     }

@@ -246,7 +246,7 @@ export abstract class RunState {
     this.#linkedMs = linkedMs;
     this.#hasConnections = hasConnections;
     this.#suspension = suspension
-      ? { reason: suspension.reason ?? '', atMs: suspension.atMs ?? 0, sinceMs: suspension.sinceMs ?? 0 }
+      ? { reason: suspension.reason, atMs: suspension.atMs, sinceMs: suspension.sinceMs }
       : undefined;
     this.#isSuspensionLifted = suspensionLifted;
     this.#passStage = pass?.stage ?? FREEING;
@@ -254,10 +254,10 @@ export abstract class RunState {
     this.#plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
     this.#closed = closed;
     this.#sale = saleTimesOf(sale);
-    this.#passCursor = pass ? toLatin1(pass.afterRow ?? new Uint8Array()) : undefined;
+    this.#passCursor = pass ? toLatin1(pass.afterRow) : undefined;
     this.#effects = effects ? new Effects(effects) : undefined;
     this.#delays = delays ? delaysOf(delays) : undefined;
-    this.#delayCursor = delayPass ? toLatin1(delayPass.afterRow ?? new Uint8Array()) : undefined;
+    this.#delayCursor = delayPass ? toLatin1(delayPass.afterRow) : undefined;
     this.#suspensionChanged = delayPass?.suspensionChanged === true;
   }
 

@@ -142,7 +142,7 @@ export class Run extends RunState {
     return this.plan;
   }
 
-  publish(publish: pb.Publish.$Properties): void {
+  publish(publish: pb.Publish): void {
     if (this.plan !== undefined) fail('a run was published twice');
     this.#setPlan(new RunPlan(publish));
   }
@@ -414,7 +414,7 @@ export class Run extends RunState {
     waitlist.isDirty = false;
     this.isRowDirty = false;
     this.#dirtyClasses.clear();
-    const head: pb.RunIndexHead.$Properties = {
+    const head: pb.RunIndexHead = {
       ...this.requests.flush(),
       format: RUN_INDEX_FORMAT,
       bucketDigest: encodeBucketDigest(this.rows.digest),

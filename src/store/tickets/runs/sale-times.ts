@@ -18,7 +18,7 @@ export interface SaleTimes {
 }
 
 /** @returns undefined if the message restricts nothing */
-export function saleTimesOf(sale: pb.SaleTimes.$Properties | null | undefined): SaleTimes | undefined {
+export function saleTimesOf(sale: pb.SaleTimes | null | undefined): SaleTimes | undefined {
   const times = { opensMs: sale?.opensMs ?? [], closesBeforeS: sale?.closesBeforeS ?? 0 };
   return times.opensMs.length > 0 || times.closesBeforeS > 0 ? times : undefined;
 }

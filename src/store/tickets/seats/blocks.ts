@@ -60,16 +60,16 @@ export class Blocks {
   }
 
   /** Takes the blocks from the run's stored row, and leaves the inventories alone. */
-  adopt(rows: readonly pb.BlockRow.$Properties[]): void {
+  adopt(rows: readonly pb.BlockRow[]): void {
     this.#all = rows.map((row) => ({
-      name: row.name ?? '',
-      className: row.className ?? '',
-      fromStop: row.fromStop ?? 0,
-      toStop: row.toStop ?? 0,
-      quota: row.quota ?? false,
-      untilMs: row.untilMs ?? 0,
-      seats: row.seats ?? [],
-      sold: row.sold ?? [],
+      name: row.name,
+      className: row.className,
+      fromStop: row.fromStop,
+      toStop: row.toStop,
+      quota: row.quota,
+      untilMs: row.untilMs,
+      seats: row.seats,
+      sold: row.sold,
     }));
   }
 
@@ -180,7 +180,7 @@ export class Blocks {
       .map((block) => ({ ...block, fromStop: indexOf(block.fromStop), toStop: indexOf(block.toStop) }));
   }
 
-  describe(): pb.Block.$Properties[] {
+  describe(): pb.Block[] {
     return this.#all.map((block) => {
       const { name, className, fromStop, toStop, quota, untilMs, seats, sold } = block;
       const { layout } = this.#inventoryOf(block);

@@ -21,7 +21,7 @@ function bytesOf({ words, width }: SegmentBits, seats: number, segments: number)
 export function decodeTaken(row: Uint8Array, seats: number, segments: number): SegmentBits {
   const { seats: rowSeats, segments: rowSegments, taken } = pb.InventoryRow.decode(row);
   const bytes = (segments + 7) >> 3;
-  if (rowSeats !== seats || rowSegments !== segments || taken?.length !== seats * bytes)
+  if (rowSeats !== seats || rowSegments !== segments || taken.length !== seats * bytes)
     throw damage('an inventory row does not have the shape of its class');
   const bits = new SegmentBits(seats, segments);
   const { words, width } = bits;

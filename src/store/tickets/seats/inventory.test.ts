@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { Inventory } from './inventory.js';
 import { decodeTaken, encodeTaken } from './inventory-row.js';
 import type { Preference } from './seat-choice.js';
@@ -7,8 +8,8 @@ import { SeatLayout } from './seat-layout.js';
 
 /** Two coaches of second class, three rows each of A B C | D F. */
 const layout = new SeatLayout([
-  { number: 4, class: 'second', rows: 3, letters: 'ABCDF', windows: 'AF', aisles: 'CD' },
-  { number: 3, class: 'second', rows: 3, letters: 'ABCDF', windows: 'AF', aisles: 'CD' },
+  new pb.Coach({ number: 4, class: 'second', rows: 3, letters: 'ABCDF', windows: 'AF', aisles: 'CD' }),
+  new pb.Coach({ number: 3, class: 'second', rows: 3, letters: 'ABCDF', windows: 'AF', aisles: 'CD' }),
 ]);
 
 const labels = (seats: readonly number[] | undefined): string[] | undefined =>

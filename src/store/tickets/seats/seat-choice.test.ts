@@ -1,16 +1,20 @@
 /** The choice of seats against its definition, written over every seat of the class with arrays and sorting. */
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { pb } from '../../../proto/index.js';
 import { Inventory } from './inventory.js';
 import type { Preference } from './seat-choice.js';
 import { SeatLayout, WINDOW } from './seat-layout.js';
 
 /** 46 seats: more than a word of bits, rows with a gap in them, and a coach of another shape. */
-const layout = new SeatLayout([
-  { number: 1, class: 'second', rows: 5, letters: 'ABCDF', windows: 'AF', aisles: 'CD', missing: ['2B'] },
-  { number: 2, class: 'second', rows: 5, letters: 'ACDF', windows: 'AF', aisles: 'CD' },
-  { number: 7, class: 'second', rows: 2, letters: 'A', windows: 'A', aisles: 'A' },
-]);
+const layout = new SeatLayout(
+  [
+    { number: 1, class: 'second', rows: 5, letters: 'ABCDF', windows: 'AF', aisles: 'CD', missing: ['2B'] },
+    { number: 2, class: 'second', rows: 5, letters: 'ACDF', windows: 'AF', aisles: 'CD' },
+    { number: 7, class: 'second', rows: 2, letters: 'A', windows: 'A', aisles: 'A' },
+  ].map((each) => new pb.Coach(each)),
+);
 const SEATS = Array.from({ length: layout.count }, (_, seat) => seat);
 
 const suits = (seat: number, wish: Preference): boolean =>

@@ -35,18 +35,18 @@ interface Seat {
   readonly isRemoved: boolean;
 }
 
-function seatsOf(coaches: readonly pb.Coach.$Properties[]): Seat[] {
+function seatsOf(coaches: readonly pb.Coach[]): Seat[] {
   const seats: Seat[] = [];
-  const ordered = [...coaches].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+  const ordered = [...coaches].sort((a, b) => a.number - b.number);
   for (const { number, rows, letters, missing, windows, aisles } of ordered) {
-    const gone = new Set(missing ?? []);
-    const beforeAisle = lettersBeforeAisle(letters ?? '', aisles ?? '');
-    for (let row = 1; row <= (rows ?? 0); row += 1) {
+    const gone = new Set(missing);
+    const beforeAisle = lettersBeforeAisle(letters, aisles);
+    for (let row = 1; row <= rows; row += 1) {
       let side = 0;
-      for (const letter of letters ?? '') {
-        const kind = (windows?.includes(letter) ? WINDOW : 0) | (aisles?.includes(letter) ? AISLE : 0);
+      for (const letter of letters) {
+        const kind = (windows.includes(letter) ? WINDOW : 0) | (aisles.includes(letter) ? AISLE : 0);
         if (!gone.has(`${row}${letter}`))
-          seats.push({ coach: number ?? 0, row, letter, kind, side, isRemoved: false });
+          seats.push({ coach: number, row, letter, kind, side, isRemoved: false });
         if (beforeAisle.has(letter)) side += 1;
       }
     }
@@ -90,7 +90,7 @@ export class SeatLayout {
    * @param coaches the coaches of the class, in any order
    * @param earlier the layout of the class before an amendment, whose positions are kept
    */
-  constructor(coaches: readonly pb.Coach.$Properties[], earlier?: SeatLayout) {
+  constructor(coaches: readonly pb.Coach[], earlier?: SeatLayout) {
     const present = seatsOf(coaches);
     const seats = earlier === undefined ? present : earlier.#mergedWith(present);
     this.count = seats.length;

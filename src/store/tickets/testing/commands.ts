@@ -106,11 +106,11 @@ export const follow = (
   return { ...envelope(more), [kind]: kind === 'refund' ? { order, passengerIds } : { order } };
 };
 
-type Bodies = Required<pb.Command.$Properties>;
+type DecodedBodies = Required<pb.Command.$Properties>;
 type ReportKind = 'openPayment' | 'paid' | 'unpaid' | 'moneyBack' | 'told' | 'transfer' | 'linked' | 'review';
 type ReportBody = {
   [Kind in ReportKind]: {
-    readonly [Only in Kind]: Omit<NonNullable<Bodies[Kind]>, 'order' | '$unknowns'>;
+    readonly [Only in Kind]: Omit<NonNullable<DecodedBodies[Kind]>, 'order' | '$unknowns'>;
   };
 }[ReportKind];
 

@@ -34,7 +34,12 @@ export function oldWriter(format: number, rangeVersion: number): OldWriter {
       const purchase = decoded?.purchase;
       if (purchase && has('columns') && fitsColumns(purchase) && CALLER.test(caller)) {
         const stored = has('refundTerms') ? purchase : { ...purchase, refundTerms: null };
-        columns.add({ caller, seller, soldBy: '' }, maybeDone, { ...decoded, purchase: stored }, bytes);
+        columns.add(
+          { caller, seller, soldBy: '' },
+          maybeDone,
+          new pb.Command({ ...decoded, purchase: stored }),
+          bytes,
+        );
         return;
       }
       commands.push({
@@ -55,4 +60,4 @@ export function oldWriter(format: number, rangeVersion: number): OldWriter {
 }
 
 const fitsColumns = (purchase: pb.Purchase.$Properties): boolean =>
-  !hasChoices(purchase) && !usesLinks(purchase) && !purchase.corrects && !purchase.external;
+  !hasChoices(new pb.Purchase(purchase)) && !usesLinks(purchase) && !purchase.corrects && !purchase.external;

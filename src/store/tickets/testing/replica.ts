@@ -135,9 +135,9 @@ export function encodeEntry(
   const { format = ENTRY_FORMAT_MAX, latestMs = 0, notes = false } = more;
   const entry = entryWriter(format, sent[0]?.rangeVersion ?? 1);
   for (const { command, caller = 'ann', maybeDone = false } of sent) {
-    const isPurchase = command.purchase && commandProblem(command) === undefined;
+    const isPurchase = command.purchase && commandProblem(new pb.Command(command)) === undefined;
     const bytes = pb.Command.encode(command).finish();
-    entry.add({ caller, seller: '' }, bytes, maybeDone, isPurchase ? command : undefined);
+    entry.add({ caller, seller: '' }, bytes, maybeDone, isPurchase ? new pb.Command(command) : undefined);
   }
   return entry.encode({ timeMs, latestMs, nameDigest: false, notes });
 }

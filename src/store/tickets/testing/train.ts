@@ -63,8 +63,8 @@ export class Train {
   }
 
   preview(command: pb.Amend.$Properties): pb.PreviewAmendResponse.$Properties {
-    this.replica.load(() => missingPreview(this.replica.machine, command));
-    return previewAmend(this.replica.machine, command, this.nowMs, this.replica.format);
+    this.replica.load(() => missingPreview(this.replica.machine, new pb.Amend(command)));
+    return previewAmend(this.replica.machine, new pb.Amend(command), this.nowMs, this.replica.format);
   }
 
   get run(): pb.GetRunResponse {
@@ -72,7 +72,9 @@ export class Train {
   }
 
   offers(fromStation: string, toStation: string): pb.TrainOffer.$Properties[] {
-    const question = searchQuestion({ line: RUN.line, date: RUN.date, fromStation, toStation });
+    const question = searchQuestion(
+      new pb.QueryLineRequest({ line: RUN.line, date: RUN.date, fromStation, toStation }),
+    );
     return pb.QueryLineResponse.decode(this.replica.ask(question)).offers;
   }
 

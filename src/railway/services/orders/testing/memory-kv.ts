@@ -1,6 +1,8 @@
 /** A key-value store in memory for tests, with the real limit on the size of a value. */
+
 import type { KvApi, KvInput, KvSwapped } from '../../../../client/index.js';
 import { entryFrom } from '../../../../client/kv/values.js';
+import { pb } from '../../../../proto/index.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../../../../proto/keys.js';
 
 const asOf = { group: 1, index: 1, ageMs: 0, nodeId: 'n1' };
@@ -28,7 +30,7 @@ export function memoryKv(keys = new Map<string, Uint8Array>()): MemoryKv {
     keys,
     get: async (key) => {
       const value = keys.get(key);
-      return value && entryFrom({ value }, { asOf });
+      return value && entryFrom(new pb.KvPair({ value }), { asOf });
     },
     put: async (key, value) => {
       set(key, value);
@@ -39,7 +41,9 @@ export function memoryKv(keys = new Map<string, Uint8Array>()): MemoryKv {
     compareAndDelete: async (key, expected) => swap(key, expected, () => keys.delete(key)),
     scan: async function* ({ from = '', to = '\uffff', limit } = {}) {
       const found = [...keys.keys()].filter((key) => key >= from && key < to).sort();
-      yield* found.slice(0, limit).map((key) => entryFrom({ value: keys.get(key) ?? null }, { key }));
+      yield* found
+        .slice(0, limit)
+        .map((key) => entryFrom(new pb.KvPair({ value: keys.get(key) ?? null }), { key }));
     },
   };
 }

@@ -1,5 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { pb } from '../../../../proto/index.js';
 import { DAY_MS } from '../../../../rules/dates.js';
 import { type ProviderPayment, UNKNOWN_ORDER } from '../provider.js';
 import { ALIPAY_APP_ID } from '../testing/fakes/fake-alipay.js';
@@ -88,7 +89,12 @@ describe('an Alipay link', () => {
     scene = new Scene(clock, [rig.providerWith({ mobileWebsite })]);
     const { reference } = scene.orders.place('o1');
     const begin = async () =>
-      (await scene.service.begin({ id: 'alice', role: 'buyer' }, { reference, onPhone })).url ?? '';
+      (
+        await scene.service.begin(
+          { id: 'alice', role: 'buyer' },
+          new pb.GetPlacedRequest({ reference, onPhone }),
+        )
+      ).url ?? '';
     const urls = [await begin(), await begin()];
     expect(urls.map((url) => new URL(url).searchParams.get('method'))).toEqual([method, method]);
     expect((await rig.pay({ url: urls[0] ?? '' })).status).toBe(302);

@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { pb } from '../../../../proto/index.js';
 import { DAY_MS } from '../../../../rules/dates.js';
 import type { ProviderPayment } from '../provider.js';
 import { stripeRig } from '../testing/fakes/provider-rigs.js';
@@ -245,7 +246,8 @@ describe('the calls to Stripe', () => {
     scene = new Scene(clock, [rig.providerWith({ callsPerSecond: 20 })]);
     const payment = await scene.order();
     const poll = async () =>
-      (await scene.service.look({ id: 'alice', role: 'buyer' }, payment.order)).order?.state;
+      (await scene.service.look({ id: 'alice', role: 'buyer' }, new pb.GetPlacedRequest(payment.order))).order
+        ?.state;
     for (let polls = 0; polls < 10; polls += 1) await poll();
     expect(rig.fake.calls).toBe(2);
     await rig.pay(payment, 'lost');

@@ -4,7 +4,7 @@ import type { Order } from '../../../../client/index.js';
 import { VirtualClock } from '../../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../../env/env.js';
 import { seededRandom } from '../../../../env/seeded-random.js';
-import type { pb } from '../../../../proto/index.js';
+import { pb } from '../../../../proto/index.js';
 import type { Caller } from '../../../../proto/principal.js';
 import { type RestoreRecord, restoreKey } from '../../../../rules/cluster/restore-record.js';
 import { memoryKv } from '../../orders/testing/memory-kv.js';
@@ -73,9 +73,9 @@ export class RestorableShop {
 
   /** Pays an order, and returns the id of its payment. */
   async pay({ reference }: Order, card = 'good'): Promise<string> {
-    const payment = (await this.service.begin(ALICE, { reference })).payment ?? '';
+    const payment = (await this.service.begin(ALICE, new pb.GetPlacedRequest({ reference }))).payment ?? '';
     await this.bank.pay(payment, card);
-    await this.service.look(ALICE, { reference });
+    await this.service.look(ALICE, new pb.GetPlacedRequest({ reference }));
     return payment;
   }
 
@@ -90,7 +90,7 @@ export class RestorableShop {
 
   async reconcile(request: pb.ReconcileRequest.$Properties = {}): Promise<pb.Difference.$Properties[]> {
     const found: pb.Difference.$Properties[] = [];
-    for await (const { differences } of this.service.reconcile(OPERATOR, request))
+    for await (const { differences } of this.service.reconcile(OPERATOR, new pb.ReconcileRequest(request)))
       found.push(...(differences ?? []));
     return found;
   }

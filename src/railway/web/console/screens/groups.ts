@@ -115,13 +115,13 @@ function placement({ checkers, hearing }: Explanation): Content {
     hearing?.waitsFor
       ? html`<p class="note">The placement driver is waiting: ${hearing.waitsFor}</p>`
       : undefined,
-    table('Checks of the placement driver', checkers, ({ checker }) => checker ?? '', [
-      { title: 'Check', cell: ({ checker }) => checker ?? '' },
+    table('Checks of the placement driver', checkers, ({ checker }) => checker, [
+      { title: 'Check', cell: ({ checker }) => checker },
       {
         title: 'Result',
         cell: ({ verdict }) => pill({ text: verdictOf(verdict), tone: VERDICT_TONES[verdictOf(verdict)] }),
       },
-      { title: 'Because', kind: 'text', cell: ({ text }) => text ?? '' },
+      { title: 'Because', kind: 'text', cell: ({ text }) => text },
     ]),
   ];
 }

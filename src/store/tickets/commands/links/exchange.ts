@@ -47,16 +47,16 @@ export function exchangeSeatsFor(
   at: Applying,
   run: Run,
   old: Order,
-  wanted: pb.Purchase.$Properties,
+  wanted: pb.Purchase,
 ): { seats: number[] | Result; borrowed?: Borrowed } | undefined {
-  const [from, to, passengers] = [wanted.fromStop ?? 0, wanted.toStop ?? 0, wanted.passengers ?? []];
+  const [from, to, passengers] = [wanted.fromStop, wanted.toStop, wanted.passengers];
   const { className, fromStop, toStop } = run.stretchOf(old);
   const [boughtFrom, boughtTo] = [Math.max(from, fromStop), Math.min(to, toStop)];
   if (className !== wanted.class || boughtFrom >= boughtTo) return undefined;
   const inventory = run.classOf(old);
   const added = spansAround([from, to], [boughtFrom, boughtTo]);
   const kept = passengers.map(({ passengerId, seat: named }) => {
-    const seat = old.seats[soldTickets(old, [passengerId ?? ''])[0] ?? -1];
+    const seat = old.seats[soldTickets(old, [passengerId])[0] ?? -1];
     if (
       seat === undefined ||
       inventory.layout.isRemoved(seat) ||
@@ -79,7 +79,7 @@ export function exchangeSeatsFor(
       : seatsFor(
           inventory,
           run.blocks.quotaSeats(className, from, to),
-          moving,
+          new pb.Purchase(moving),
           companyOf(at.state.rules, kept),
         );
   if (!Array.isArray(others)) return { seats: others };

@@ -1,7 +1,7 @@
 /** The commands Transfer and Linked. Like those of `ledger-commands.ts`, they have no request id, and may be duplicated or late. */
 
 import { fail } from '../../../../env/invariant.js';
-import type { pb } from '../../../../proto/index.js';
+import { pb } from '../../../../proto/index.js';
 import { ROW_LINKS } from '../../../state/key-bytes.js';
 import { isPending, type Link, linkOf } from '../../orders/link.js';
 import { debtOf, PAID, sumOf } from '../../orders/money.js';
@@ -35,7 +35,7 @@ export function noteTransfer(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  command: pb.Transfer.$Properties,
+  command: pb.Transfer,
 ): Result | undefined {
   const { order } = record.outcome;
   const transfer = command as pb.Transfer;
@@ -70,7 +70,8 @@ export function transferTickets(
   const refund = isWaiting(order) ? rest : transfer.refund;
   money.paid -= amount;
   refundTickets(at, order, tickets, { amount: refund, fee: rest - refund, waiver: '' });
-  const link = known ?? linkOf({ reference: to, kind: 'change', role: 'primary', departureMs });
+  const link =
+    known ?? linkOf(new pb.OrderLink({ reference: to, kind: 'change', role: 'primary', departureMs }));
   Object.assign(link, { amount, refund, passengerIds, pendingMs: amount > 0 ? at.nowMs : 0 });
   if (known === undefined) order.links = [...(order.links ?? []), link];
   if (at.state.rules.refundsChangeFees && rest > refund) run.noteLinkedDeparture(departureMs);
@@ -99,12 +100,7 @@ function objectionTo(
  * Completes the task of a link. The amounts are compared, because the sender may have read the link before a Transfer gave it money,
  * and that money still has to be delivered.
  */
-export function noteLinked(
-  at: Applying,
-  run: Run,
-  record: OrderRecord,
-  command: pb.Linked.$Properties,
-): undefined {
+export function noteLinked(at: Applying, run: Run, record: OrderRecord, command: pb.Linked): undefined {
   const { order } = record.outcome;
   const { reference, amount, missing, prepaid, lastDepartureMs } = command as pb.Linked;
   const link = linkTo(order, reference);

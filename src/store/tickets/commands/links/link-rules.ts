@@ -35,14 +35,14 @@ function referenceProblem(field: string, reference: Maybe<string>): Problem | un
 }
 
 /** @param purchase has links or a waiting time, and its other fields are valid */
-export function linksProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
+export function linksProblem(purchase: pb.Purchase): Problem | undefined {
   const { waitUntilMs, passengers } = purchase;
-  const price = sumOf(purchase.fares ?? []);
-  const links = (purchase.links ?? []).map(linkOf);
+  const price = sumOf(purchase.fares);
+  const links = purchase.links.map(linkOf);
   const problem =
     unless(price > 0, 'fares', 'must be given for an order that has links or waits for seats') ??
     momentProblem('wait_until_ms', waitUntilMs) ??
-    unless(!waitUntilMs || !passengers?.[0]?.seat, 'passengers', 'must not name seats on the waitlist');
+    unless(!waitUntilMs || !passengers[0]?.seat, 'passengers', 'must not name seats on the waitlist');
   if (problem !== undefined || links[0] === undefined) return problem;
   const { kind, role } = links[0];
   const max = role === 'secondary' ? 1 : kind === 'leg' ? LEGS_MAX - 1 : CHOICES_MAX - 1;
@@ -96,13 +96,13 @@ function linkProblem(link: Link, price: number): Problem | undefined {
   );
 }
 
-function areOnOtherRuns({ run }: pb.Purchase.$Properties, links: readonly Link[]): boolean {
+function areOnOtherRuns({ run }: pb.Purchase, links: readonly Link[]): boolean {
   const runs = [run, ...links.map(({ reference }) => parseOrderReference(reference))];
   return new Set(runs.map((each) => [each?.line, each?.train, each?.date].join('\0'))).size === runs.length;
 }
 
-export function transferProblem(transfer: pb.Transfer.$Properties): Problem | undefined {
-  const passengers = transfer.passengerIds ?? [];
+export function transferProblem(transfer: pb.Transfer): Problem | undefined {
+  const passengers = transfer.passengerIds;
   const count = new Set(passengers.filter(isName)).size;
   return (
     orderProblem(transfer.order) ??
@@ -124,16 +124,16 @@ export const linkedProblem = ({
   reference,
   amount,
   lastDepartureMs,
-}: pb.Linked.$Properties): Problem | undefined =>
+}: pb.Linked): Problem | undefined =>
   orderProblem(order) ??
   referenceProblem('reference', reference) ??
   amountProblem('amount', amount) ??
   momentProblem('last_departure_ms', lastDepartureMs);
 
-export const reviewProblem = ({ order, waiver, changeFees }: pb.Review.$Properties): Problem | undefined =>
+export const reviewProblem = ({ order, waiver, changeFees }: pb.Review): Problem | undefined =>
   orderProblem(order) ??
-  countProblem('change_fees', changeFees?.length ?? 0, 0, PASSENGERS_MAX) ??
+  countProblem('change_fees', changeFees.length, 0, PASSENGERS_MAX) ??
   changeFees
-    ?.map(({ amount }) => amountProblem('change_fees.amount', amount))
+    .map(({ amount }) => amountProblem('change_fees.amount', amount))
     .find((each) => each !== undefined) ??
   (waiver ? referenceProblem('waiver.broken_at', waiver.brokenAt) : undefined);

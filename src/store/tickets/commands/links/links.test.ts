@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../../../../proto/index.js';
+import { pb } from '../../../../proto/index.js';
 import { FACTS_ENTRY_FORMAT, LINKS_ENTRY_FORMAT } from '../../../../proto/versions.js';
 import { DAY_MS } from '../../../../rules/dates.js';
 import { ROW_LINKS } from '../../../state/key-bytes.js';
@@ -192,7 +192,7 @@ it.each<[string, PurchaseOptions]>([
   ['wait_until_ms', { links: [primary('leg')], waitUntilMs: WAIT_UNTIL_MS }],
   ['passengers', { passengers: [{ passengerId: 'a', seat: '2-1A' }], waitUntilMs: WAIT_UNTIL_MS }],
 ])('a purchase with an invalid %s is rejected', (field, options) => {
-  expect(commandProblem(hold('a', options))?.field).toBe(field);
+  expect(commandProblem(new pb.Command(hold('a', options)))?.field).toBe(field);
 });
 
 it('an entry of an older format ignores links and waiting times, as older replicas do', () => {

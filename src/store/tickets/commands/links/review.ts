@@ -49,7 +49,7 @@ function refundChangeFees(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  fees: readonly pb.ChangeFee.$Properties[],
+  fees: readonly pb.ChangeFee[],
 ): Result | undefined {
   const { order } = record.outcome;
   const { money, links = [], passengers } = order;
@@ -78,9 +78,9 @@ export function noteReview(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  { waiver, notifies, reviewMs, changeFees }: pb.Review.$Properties,
+  { waiver, notifies, reviewMs, changeFees }: pb.Review,
 ): Result | undefined {
-  const refused = refundChangeFees(at, run, record, changeFees ?? []);
+  const refused = refundChangeFees(at, run, record, changeFees);
   if (refused !== undefined) return refused;
   const { order } = record.outcome;
   if (reviewMs && reviewMs === order.reviewMs) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { pb } from '../../../../proto/index.js';
+import { pb } from '../../../../proto/index.js';
 import { FACTS_ENTRY_FORMAT } from '../../../../proto/versions.js';
 import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import {
@@ -46,7 +46,7 @@ function soldOut(seats = 5, coaches = COACHES, format?: number): Train {
 describe('a waiter', () => {
   it('is sold by the command that frees a seat, and a retry of its purchase still shows no seat', () => {
     const train = soldOut();
-    expect(train.replica.machine.refusalWithoutLog('ann', wait('a'), T0)).toBeUndefined();
+    expect(train.replica.machine.refusalWithoutLog('ann', new pb.Command(wait('a')), T0)).toBeUndefined();
     const answer = train.replica.one(T0, wait('a'));
     expect(answer.order).toMatchObject({ state: 'held', tickets: [{ coach: 0, seat: '' }] });
     expect(train.send(pay('a'), follow('refund', 's0'), purchase())).toBe('done,SOLD_OUT');

@@ -4,7 +4,7 @@
  */
 
 import { fail } from '../../../../env/invariant.js';
-import type { pb } from '../../../../proto/index.js';
+import { pb } from '../../../../proto/index.js';
 import { payerLink, WAIT_CLOSES_BEFORE_MS, WAITERS_MAX } from '../../../../rules/orders/order-links.js';
 import { saleClosesMs } from '../../../../rules/trains/sale-window.js';
 import { PAID, sumOf } from '../../orders/money.js';
@@ -22,9 +22,9 @@ import { seatsFor } from '../purchase-choices.js';
 import { retimeWait } from './queue-exit.js';
 
 /** Returns why a purchase that found too few seats may not join the waitlist, if there is a reason. */
-export function refuseWaiter(nowMs: number, run: Run, wanted: pb.Purchase.$Properties): Result | undefined {
-  const untilMs = wanted.waitUntilMs ?? 0;
-  const latestMs = run.presentPlan.departureMs(wanted.fromStop ?? 0) - WAIT_CLOSES_BEFORE_MS;
+export function refuseWaiter(nowMs: number, run: Run, wanted: pb.Purchase): Result | undefined {
+  const untilMs = wanted.waitUntilMs;
+  const latestMs = run.presentPlan.departureMs(wanted.fromStop) - WAIT_CLOSES_BEFORE_MS;
   if (untilMs <= nowMs || untilMs > latestMs)
     return refuseWith(
       'WAITLIST_CLOSED',
@@ -69,7 +69,7 @@ function serve(at: Applying, run: Run, { key, className, fromStop, toStop, prefe
   const seats = seatsFor(
     run.classOf(order),
     run.blocks.quotaSeats(className, fromStop, toStop),
-    wanted,
+    new pb.Purchase(wanted),
     companyOf(at.state.rules),
   );
   run.seat(record, Array.isArray(seats) ? seats : fail('a waiter that fits got no seats'));

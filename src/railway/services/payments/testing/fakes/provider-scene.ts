@@ -2,7 +2,7 @@
 import type { Order } from '../../../../../client/index.js';
 import { type Clock, silentLogger } from '../../../../../env/env.js';
 import { seededRandom } from '../../../../../env/seeded-random.js';
-import type { pb } from '../../../../../proto/index.js';
+import { pb } from '../../../../../proto/index.js';
 import { memoryKv } from '../../../orders/testing/memory-kv.js';
 import { ProviderPayments } from '../../payments-service.js';
 import type { PaymentProvider, ProviderPayment } from '../../provider.js';
@@ -49,7 +49,10 @@ export class Scene {
 
   async reconcile(): Promise<pb.Difference.$Properties[]> {
     const found: pb.Difference.$Properties[] = [];
-    for await (const { differences } of this.service.reconcile({ id: 'olga', role: 'operator' }, {}))
+    for await (const { differences } of this.service.reconcile(
+      { id: 'olga', role: 'operator' },
+      new pb.ReconcileRequest(),
+    ))
       found.push(...(differences ?? []));
     return found;
   }
