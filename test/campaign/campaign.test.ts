@@ -1,19 +1,34 @@
 /** Runs the campaign's command with small jobs in a repository of its own. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { projectRoot } from '../cluster/project-root.js';
+import { figureLine } from '../figures.js';
 import { PARTS } from '../kubernetes/parts.js';
 import { readPage } from '../markdown.js';
 import { projectFiles } from '../project-files.js';
-import { ALIASES, SCENES } from '../rig/scenes/all.js';
+import { ALIASES, CHAINS, SCENES } from '../rig/scenes/all.js';
 import { MEASUREMENTS } from '../rig/scenes/measure.js';
-import { codeCommitOf, historyOf, runJobs } from './campaign.js';
-import { type Job, jobsFor, jobsOf } from './jobs.js';
+import { historyOf, productCommitOf, runJobs } from './campaign.js';
+import { readDurations, writeDurations } from './durations.js';
+import { benchmarksOf, type Job, jobsFor, jobsOf } from './jobs.js';
 import { Records } from './records.js';
+import { estimateSeconds } from './schedule.js';
 import { rowsOf } from './table.js';
+import { TestSources } from './test-sources.js';
+
+const ALL_JOBS = [...jobsOf('1234567', {}), ...benchmarksOf({})];
 
 let root: string;
 
@@ -48,9 +63,12 @@ function campaign(jobs: Record<string, string>, ...args: string[]) {
 
 const records = () => new Records(join(root, '../records'));
 
-async function resultsOf(jobs: Job[], limitMs = 600_000): Promise<string[]> {
+async function resultsOf(jobs: Job[], limitMs = 600_000, cores = 2): Promise<string[]> {
   const history = historyOf(root, 'HEAD');
-  await runJobs({ root, commit: history.commit, records: records(), limitMs, progress: () => {} }, jobs);
+  await runJobs(
+    { root, commit: history.commit, records: records(), limitMs, cores, progress: () => {} },
+    jobs,
+  );
   return rowsOf(jobs, records(), history).map(({ result, last }) => last?.failure ?? result);
 }
 
@@ -104,12 +122,115 @@ it.each([
   expect(rowsOf(jobs, records(), historyOf(root, 'HEAD')).map(({ result }) => result)).toEqual(results);
 });
 
-it('draws new seeds only after a change of code', () => {
+it.each([
+  ['test/a/main.ts', ['not run', 'passed']],
+  ['test/deep.ts', ['not run', 'passed']],
+  ['test/b/child.ts', ['passed', 'not run']],
+  ['src/x/testing/fake.ts', ['not run', 'not run']],
+  ['test/sim/planted/bugs/a.patch', ['passed', 'not run']],
+  ['src/x/x.test.ts', ['passed', 'passed']],
+  ['test/campaign/durations.json', ['passed', 'passed']],
+  ['test/b/recording.bin', ['not run', 'not run']],
+  ['src/x/x.ts', ['not run', 'not run']],
+])('after a commit of %s, two jobs with different sources are %j', async (path, results) => {
+  const sources = {
+    'test/a/main.ts': "import '../shared.js'; import '../../src/x/testing/fake.js'; // src/x/x.test.ts",
+    'test/shared.ts': "await import('./deep.js');",
+    'test/b/main.ts': "spawn('dist/test/b/child.js');",
+    'test/b/child.ts': "import '../../src/x/testing/fake.js';",
+  };
+  change(...Object.keys(sources), 'test/deep.ts', 'src/x/testing/fake.ts', path);
+  for (const [name, text] of Object.entries(sources)) writeFileSync(join(root, name), text);
+  change();
+  const jobs = ['a', 'b'].map(
+    (name): Job => ({
+      name,
+      command: 'true',
+      ...(name === 'b' && { plantsBugs: true }),
+      starts: (each) => each === `test/${name}/main.ts`,
+    }),
+  );
+  await resultsOf(jobs);
+  change(path);
+  expect(rowsOf(jobs, records(), historyOf(root, 'HEAD')).map(({ result }) => result)).toEqual(results);
+});
+
+it('knows who starts each program among the tests, because a change to it would otherwise void nothing', () => {
+  const byHand = ['package.json', 'test/README.md', 'test/sim/README.md'].map(readPage).join();
+  const unknown = new TestSources(projectRoot, 'HEAD').programs.filter(
+    (path) => !ALL_JOBS.some(({ starts }) => starts?.(path)) && !byHand.includes(path.replace(/ts$/, '')),
+  );
+  expect(unknown).toEqual([]);
+});
+
+it('runs jobs beside each other, unless they lack cores or hold the same resource', async () => {
+  const meet = (own: string, other: string): string =>
+    `touch ../${own}; until test -e ../${other}; do sleep 0.05; done`;
+  const jobs: Job[] = [
+    { name: 'first', command: `${meet('a', 'b')}; touch ../first`, weight: 1, holds: 'fixed ports' },
+    { name: 'ports', command: 'test -e ../first', weight: 1, holds: 'fixed ports' },
+    { name: 'alone', command: 'test -e ../first -a -e ../beside' },
+    { name: 'beside', command: `${meet('b', 'a')}; touch ../beside`, weight: 1 },
+  ];
+  expect(await resultsOf(jobs)).toEqual(['passed', 'passed', 'passed', 'passed']);
+  expect([1, 2, 8].map((cores) => estimateSeconds(jobs, cores, () => 10))).toEqual([40, 30, 30]);
+});
+
+it('interrupts all running jobs, and starts no other', async () => {
+  const stop =
+    'until test $(wc -w < ../records/running.pid) = 3; do sleep 0.05; done 2> /dev/null; touch ../both';
+  const jobs = [`${stop}; sleep 600`, 'sleep 600', 'touch ../third'].map((command, at) => ({
+    name: `job-${at}`,
+    command,
+    weight: 1,
+  }));
+  const others = process.listeners('SIGHUP');
+  const results = resultsOf(jobs);
+  await expect.poll(() => existsSync(join(root, '../both')), { timeout: 60_000 }).toBe(true);
+  for (const listener of process.listeners('SIGHUP')) if (!others.includes(listener)) listener('SIGHUP');
+  expect([await results, existsSync(join(root, '../third'))]).toEqual([
+    ['not run', 'not run', 'not run'],
+    false,
+  ]);
+});
+
+it('shows what a run will cost, and saves the durations of the jobs that have passed', () => {
+  change('test/campaign/main.ts');
+  writeDurations(
+    root,
+    new Map([
+      ['extra/good', 600],
+      ['extra/bad', 120],
+    ]),
+  );
+  change();
+  const jobs = { good: 'true', bad: 'false', new: 'false' };
+  expect(campaign(jobs, '--status').stdout).toMatch(
+    /good +not run +600\n.*left to run: 3, for about 12 min.*known duration: 1\n/s,
+  );
+  expect(campaign(jobs, '--save-durations').stdout).toContain('left to run: 2');
+  expect(Object.fromEntries(readDurations(root))).toEqual({
+    'extra/good': expect.toSatisfy((seconds) => seconds < 600),
+    'extra/bad': 120,
+  });
+});
+
+it('records the figures of a job, and shows those that missed their targets', () => {
+  const lines = [true, false].map((isMet) =>
+    figureLine({ measured: 'paused for 3 s', target: isMet ? '5 s' : '2 s', isMet }),
+  );
+  const jobs = { timed: `echo '${lines.join('\n')}'` };
+  expect(campaign(jobs).stdout).toMatch(/timed +passed +\d+ +paused for 3 s \(target 2 s, missed\)\n/);
+  expect(records().read(historyOf(root, 'HEAD').commits)[0]?.figures).toHaveLength(2);
+});
+
+it('draws new seeds only after a change of the product', () => {
   const commands = () =>
-    jobsOf(codeCommitOf(root, historyOf(root, 'HEAD')), {}).map(({ command }) => command);
+    jobsOf(productCommitOf(root, historyOf(root, 'HEAD')), {}).map(({ command }) => command);
   change('src/a.ts');
   const before = commands();
   change('README.md', 'docs/deploy.md', 'docs/images/shop.webp', 'src/raft/README.md');
+  change('test/sim/plan.ts', 'src/a.test.ts', 'src/cli/testing/site.ts', 'test/campaign/durations.json');
   expect(commands()).toEqual(before);
   change('docs/openapi.json');
   expect(commands()).not.toEqual(before);
@@ -131,7 +252,7 @@ it.each([
   const named = projectFiles()
     .filter((path) => path.endsWith('.ts') && folder.test(path))
     .flatMap((path) => readPage(path).match(/(?<='(\.\.\/)*)(docs\/[\w/-]+|[A-Z]+)\.md(?=')/g) ?? []);
-  const { pages = [] } = jobsOf('1234567', {}).find((job) => `${job.name}/`.startsWith(`${name}/`))!;
+  const { pages = [] } = ALL_JOBS.find((job) => `${job.name}/`.startsWith(`${name}/`))!;
   expect(named.filter((page) => !pages.includes(page))).toEqual([]);
   expect(projectFiles()).toEqual(expect.arrayContaining([...pages]));
 });
@@ -199,11 +320,17 @@ it('has a job for every long test', () => {
     cwd: projectRoot,
   });
   const files = String(listed).match(/\S+\.test\.ts/g) ?? [];
-  const filters = jobsOf('1234567', {}).flatMap(
+  const filters = ALL_JOBS.flatMap(
     ({ command }) => /--project long (.*)/.exec(command)?.[1]?.split(' ') ?? [],
   );
   expect(files.length).toBeGreaterThan(50);
   expect(files.filter((file) => !filters.some((filter) => file.startsWith(filter)))).toEqual([]);
+  const started = projectFiles().filter(
+    (path) =>
+      path.endsWith('.test.ts') &&
+      ALL_JOBS.some((job) => job.command.includes('--project long') && job.starts?.(path)),
+  );
+  expect(started.sort()).toEqual(files.sort());
 });
 
 it('plays every scene that CI does not play, except for those that need an older release or only measure', () => {
@@ -213,7 +340,7 @@ it('plays every scene that CI does not play, except for those that need an older
     ),
     ...(readPage('test/rig/scenes.test.ts').match(/(?<=['`])[a-z-]+/g) ?? []),
   ];
-  const played = words.flatMap((word) => ALIASES[word] ?? word);
+  const played = words.flatMap((word) => ALIASES[word] ?? [word, ...(CHAINS[word] ?? [])]);
   // The scene power-cut has the steps of kill-all.
   const excused = ['kill-all', 'one-stop', 'rough-stop', ...MEASUREMENTS.map(({ name }) => name)];
   const names = SCENES.map(({ name }) => name);

@@ -1,10 +1,14 @@
 /** The jobs of the release campaign and of the benchmarks, in their order, each with the folders that it concerns. */
+
+import { matchesGlob } from 'node:path';
 import { shellWord } from '../../src/text/shell-word.js';
 import { BASE_IMAGE, missingForContainers } from '../containers/requirements.js';
 import { missingForGoAndJava } from '../history/go-java-requirements.js';
 import { PARTS as KUBERNETES_PARTS } from '../kubernetes/parts.js';
+import { PROJECTS } from '../projects.js';
 import { CHAINED_OPERATIONS } from '../rig/scenes/all.js';
 import { isDocument } from './documents.js';
+import { sourceOf } from './test-sources.js';
 
 export interface Job {
   readonly name: string;
@@ -18,6 +22,14 @@ export interface Job {
   readonly mustReport?: RegExp;
   /** The option or program without which the job cannot run, if that is missing. */
   readonly lacks?: string;
+  /** Whether the job starts this test source. Absent: any change of a test voids the result. */
+  readonly starts?: (path: string) => boolean;
+  /** Whether the job reads the catalogue of planted bugs. */
+  readonly plantsBugs?: boolean;
+  /** The cores that the job needs. Absent: it runs alone. */
+  readonly weight?: number;
+  /** The resource that the job cannot share with another job. */
+  readonly holds?: 'fixed ports' | 'kubernetes';
 }
 
 export interface JobOptions {
@@ -36,7 +48,9 @@ const DEMO = 'node dist/test/rig/main.js';
 const HISTORY = 'node dist/test/history/main.js';
 const BENCH = 'node dist/bench/main.js';
 /** The verbose reporter prints the cause of a failure immediately, and not only at the end of a long job. */
-const VITEST = 'RAILKV_CI=1 NO_COLOR=1 npx vitest run --reporter verbose';
+const VITEST = 'RAILKV_CI=1 NO_COLOR=1 npx vitest run --reporter verbose --maxWorkers 2';
+/** For a job that keeps two processes busy, or that loads its cluster so heavily that a second job would make purchases time out. */
+const HEAVY = { weight: 2 };
 
 const src = (...folders: string[]): string[] => folders.map((folder) => `src/${folder}`);
 
@@ -105,11 +119,9 @@ const OPERATIONS_OF_CI = ['dead-node', 'hot-changes'];
 /** These operations sell so many lines that they share groups. The others have a group for each line. */
 const OPERATIONS_ON_SHARED_GROUPS = ['nodes', 'zones'];
 
-/** An operation sells for 3 s before and after its steps, except for the one that judges the share of successes in those phases. */
+/** An operation sells for 3 s before and after its steps. */
 const operationArgs = (name: string): string =>
-  name === 'grow-and-shrink'
-    ? name
-    : `${name} --minutes 0.1${OPERATIONS_ON_SHARED_GROUPS.includes(name) ? ' --lines 100' : ''}`;
+  `${name} --minutes 0.1${OPERATIONS_ON_SHARED_GROUPS.includes(name) ? ' --lines 100' : ''}`;
 
 /** The data that is written before an upgrade. Its amount matters only to a migration, and the previous release needs none. */
 const FILLED = '--keys 3000 --orders 100';
@@ -119,8 +131,8 @@ const DEMOS: readonly (readonly [name: string, args: string, paths: readonly str
   ['lose-disks', 'kill-leaders --ack-quorum 3 --lose-disks --cache 16KiB', STORAGE],
   ['five-nodes', 'kill-leaders --nodes 5 --ack-quorum 2', [...CONSENSUS, ...src('client/')]],
   ['orders', 'walk paid-sale --orders 2000 --apart', MONEY],
-  ['stripe', 'paid-sale --provider stripe --nats', src('railway/services/')],
-  ['alipay', 'paid-sale --provider alipay --cache 16KiB', src('railway/services/')],
+  ['stripe', 'paid-sale --provider stripe --nats --short', src('railway/services/')],
+  ['alipay', 'paid-sale --provider alipay --cache 16KiB --short', src('railway/services/')],
   ['bookings', 'bookings', MONEY],
   ['own-payments', 'own-payments', [...src('client/', 'store/tickets/'), 'examples/own-payments/']],
   ['disaster', 'disaster', RECOVERY],
@@ -129,6 +141,8 @@ const DEMOS: readonly (readonly [name: string, args: string, paths: readonly str
   ['storm', 'storm', src('store/tickets/', 'railway/timetable/')],
   ['rush', 'rush', [...WEB, ...src('railway/services/')]],
 ];
+
+const HEAVY_DEMOS = ['storm', 'rush'];
 
 /** The long tests, in jobs that together have all of them. */
 const LONG_TESTS: readonly (readonly [
@@ -144,7 +158,7 @@ const LONG_TESTS: readonly (readonly [
   ],
   [
     'cluster',
-    'test/cluster/ test/campaign/ test/portability examples/',
+    'test/cluster/ test/portability examples/',
     [
       ...src('cli/', 'ops/', 'client/', 'server/main/'),
       'scripts/',
@@ -155,22 +169,50 @@ const LONG_TESTS: readonly (readonly [
     ['README.md', ...docs('tutorial', 'client', 'reference/client', 'grpc', 'notifications', 'security')],
   ],
   ['web', 'test/web/', [...WEB, 'docs/openapi'], docs('http', 'keys', 'metrics')],
-  ['bench', 'bench/', []],
+  ['campaign', 'test/campaign/', []],
 ];
 
+/** Returns a job that starts the scripts that its command names, and needs one core. */
 function job(name: string, command: string, paths: readonly string[], more: Partial<Job> = {}): Job {
-  return { name, command: command.trim(), paths, ...more };
+  const scripts = command.match(/\bdist\/\S+\.js/g)?.map(sourceOf) ?? [];
+  return {
+    name,
+    command: command.trim(),
+    paths,
+    starts: (path) => scripts.includes(path),
+    weight: 1,
+    ...more,
+  };
 }
 
-const simulation = (name: string, command: string, paths: readonly string[]): Job =>
-  job(`sim/${name}`, command, [...paths, 'test/sim/'], { pages: LISTED_REASONS });
+/** Returns what vitest starts for the files of a project that have one of the filters in their path. */
+function startedByVitest(project: keyof typeof PROJECTS, filters: string): (path: string) => boolean {
+  const { include, exclude } = PROJECTS[project];
+  const words = filters.split(' ');
+  return (path) => {
+    if (!path.endsWith('.test.ts') || !words.some((word) => path.includes(word)))
+      return path === 'vitest.config.ts';
+    const isIn = (globs: readonly string[]): boolean => globs.some((glob) => matchesGlob(path, glob));
+    return isIn(include) && !isIn(exclude);
+  };
+}
+
+const simulation = (
+  name: string,
+  command: string,
+  paths: readonly string[],
+  more: Partial<Job> = HEAVY,
+): Job => job(`sim/${name}`, command, [...paths, 'test/sim/'], { pages: LISTED_REASONS, ...more });
+
+/** The benchmarks' command loads the script that its first option names. */
+const isBenchmark = (path: string): boolean => path.startsWith('bench/') && !path.endsWith('.test.ts');
 
 const lacking = (what: string | undefined): Partial<Job> => (what === undefined ? {} : { lacks: what });
 
-/** @param codeCommit The last commit that changed code. The seeds follow from it, so that new code gets new seeds, and a repeated job the same. */
-export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
+/** @param productCommit The last commit that changed the product. The seeds follow from it, so that a new product gets new seeds, and a repeated job the same. */
+export function jobsOf(productCommit: string, options: JobOptions): Job[] {
   const { older, plantedSince, baseImage = BASE_IMAGE, context, image } = options;
-  const first = Number.parseInt(codeCommit.slice(0, 7), 16);
+  const first = Number.parseInt(productCommit.slice(0, 7), 16);
   const needsOlder = lacking(older === undefined ? '--older' : undefined);
   const olderPath = shellWord(older ?? '');
   const scene = (name: string, args: string, paths: readonly string[], more?: Partial<Job>): Job =>
@@ -181,12 +223,24 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
         `tests/${name}`,
         `${VITEST} --project long ${filters}`,
         [...paths, 'vitest.config', 'tsconfig', ...filters.split(' ').filter((each) => each !== 'src/')],
-        { pages: [...TEST_PAGES, ...pages] },
+        {
+          pages: [...TEST_PAGES, ...pages],
+          starts: startedByVitest('long', filters),
+          ...HEAVY,
+          ...(name === 'cluster' && { holds: 'fixed ports' }),
+        },
       ),
     ),
-    job('tests/tagged', `${VITEST} --project slow --tags-filter campaign`, [...WEB, 'test/web/'], {
-      pages: TEST_PAGES,
-    }),
+    job(
+      'tests/tagged',
+      `${VITEST} --project slow --tags-filter campaign`,
+      [...WEB, ...FORMATS, 'test/web/', 'test/cluster/older-'],
+      {
+        pages: TEST_PAGES,
+        starts: startedByVitest('slow', ''),
+        ...HEAVY,
+      },
+    ),
     ...SIMULATIONS.map(([name, flag, minutes, paths], at) =>
       simulation(
         name,
@@ -197,20 +251,32 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
     job('fuzz', `node dist/test/fuzz/main.js --first ${first} --minutes 4`, PARSERS, {
       pages: docs('deploy'),
     }),
-    simulation('target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/')),
-    simulation('years', `node dist/test/sim/years/main.js ${first}`, [
-      ...STORAGE,
-      ...MONEY,
-      'src/ops/backup/',
-    ]),
+    simulation('target', `SIM_SEED=${first} SIM_SEEDS=20 ${VITEST} test/sim/target`, src('ops/backup/'), {
+      starts: startedByVitest('fast', 'test/sim/target'),
+    }),
+    simulation(
+      'years',
+      `node dist/test/sim/years/main.js ${first}`,
+      [...STORAGE, ...MONEY, 'src/ops/backup/'],
+      {},
+    ),
     ...CHAINED_OPERATIONS.filter(({ name }) => !OPERATIONS_OF_CI.includes(name)).map(({ name }) =>
       scene(
         `operations/${name}`,
         operationArgs(name),
         name === 'nodes' ? [...PLACEMENT, ...RECOVERY] : PLACEMENT,
+        HEAVY,
       ),
     ),
-    ...DEMOS.map(([name, args, paths]) => scene(`demo/${name}`, args, paths)),
+    ...DEMOS.map(([name, args, paths]) =>
+      scene(`demo/${name}`, args, paths, HEAVY_DEMOS.includes(name) ? HEAVY : {}),
+    ),
+    job(
+      'opening',
+      `${BENCH} --opening --lines 4 --at-once 32 --settle 40 --idle 0 --seconds 0.25`,
+      ['src/ops/launch/warm-up/', 'bench/'],
+      { starts: isBenchmark },
+    ),
     scene('upgrade', `upgrade --from ${olderPath} ${FILLED}`, FORMATS, needsOlder),
     scene('downgrade', `downgrade --from ${olderPath}`, FORMATS, needsOlder),
     scene(
@@ -229,14 +295,21 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
       'containers',
       `node dist/test/containers/main.js --base-image ${shellWord(baseImage)}`,
       ['deploy/', 'compose', '.dockerignore', 'test/containers/', 'test/hosts/'],
-      { ...lacking(missingForContainers(baseImage)), pages: docs('containers') },
+      { ...lacking(missingForContainers(baseImage)), pages: docs('containers'), holds: 'fixed ports' },
     ),
     ...Object.keys(KUBERNETES_PARTS).map((part) =>
       job(
         `kubernetes/${part}`,
         `node dist/test/kubernetes/main.js ${part} ${part === 'previous' ? `--previous-chart ${olderPath}/deploy/chart ` : ''}--context ${shellWord(context ?? '')} ${image ? `--image ${shellWord(image)}` : ''}`,
         ['deploy/', ...src('ops/deploy/', 'ops/launch/'), 'test/kubernetes/'],
-        context === undefined ? lacking('--context') : part === 'previous' ? needsOlder : lacking(undefined),
+        {
+          ...(context === undefined
+            ? lacking('--context')
+            : part === 'previous'
+              ? needsOlder
+              : lacking(undefined)),
+          holds: 'kubernetes',
+        },
       ),
     ),
     job('history/keys', HISTORY, [...CONSENSUS, ...src('store/tickets/keys/'), 'test/history/']),
@@ -248,17 +321,27 @@ export function jobsOf(codeCommit: string, options: JobOptions): Job[] {
       ...lacking(missingForGoAndJava()),
       pages: docs('grpc'),
     }),
-    // This is the longest job, and it tests the simulators instead of the product, so it comes last.
-    simulation('planted', `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`, [
-      'src/',
-    ]),
+    // This job tests the simulators instead of the product, so it comes last.
+    simulation(
+      'planted',
+      `${SIM} --planted ${plantedSince ? `--since ${shellWord(plantedSince)}` : ''}`,
+      ['src/'],
+      { ...HEAVY, plantsBugs: true },
+    ),
   ];
 }
 
+/** Each benchmark runs alone. */
 export function benchmarksOf({ older, feed, from }: JobOptions): Job[] {
   const timetable = `${feed ? `--feed ${shellWord(feed)}` : ''}${from ? ` --from ${shellWord(from)}` : ''}`;
   const bench = (name: string, args: string, more?: Partial<Job>): Job =>
-    job(`bench/${name}`, `${BENCH} ${args}`, ['src/', 'bench/'], more);
+    job(`bench/${name}`, `${BENCH} ${args}`, ['src/', 'bench/'], {
+      starts: isBenchmark,
+      weight: Infinity,
+      ...more,
+    });
+  const timed = (name: string, command: string, more?: Partial<Job>): Job =>
+    job(`targets/${name}`, `${command} --targets`, ['src/', 'test/'], { weight: Infinity, ...more });
   return [
     bench(
       'builds',
@@ -277,6 +360,19 @@ export function benchmarksOf({ older, feed, from }: JobOptions): Job[] {
     ),
     bench('failover', '--failover --kills 4'),
     bench('backup-size', '--backup-size'),
+    job('tests/bench', `${VITEST} --project long bench/`, ['src/', 'bench/'], {
+      pages: TEST_PAGES,
+      starts: startedByVitest('long', 'bench/'),
+      weight: Infinity,
+    }),
+    timed('grow-and-shrink', `${DEMO} grow-and-shrink`),
+    timed('rush', `${DEMO} rush`),
+    timed('hosts', 'node dist/test/hosts/main.js', { pages: docs('deploy') }),
+    timed('python-failover', 'node dist/test/history/python-failover.js', { pages: docs('grpc') }),
+    timed('go-java-failover', 'node dist/test/history/go-java-failover.js', {
+      ...lacking(missingForGoAndJava()),
+      pages: docs('grpc'),
+    }),
   ];
 }
 
@@ -289,7 +385,3 @@ export const jobsFor = (jobs: readonly Job[], files: readonly string[]): Job[] =
         isDocument(file) ? pages.includes(file) : paths.some((path) => file.startsWith(path)),
       ),
   );
-
-/** Returns whether a change of these files voids the job's result. Any change of code does, whichever folder has it. */
-export const isVoidedBy = ({ pages = [] }: Job, files: readonly string[]): boolean =>
-  files.some((file) => !isDocument(file) || pages.includes(file));

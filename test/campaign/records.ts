@@ -11,6 +11,8 @@ export interface Attempt {
   readonly seconds: number;
   /** Absent if the job passed. */
   readonly failure?: string;
+  /** The figures that the job printed, each with its target. */
+  readonly figures?: readonly string[];
 }
 
 type AttemptKey = Pick<Attempt, 'job' | 'commit' | 'startedAt'>;

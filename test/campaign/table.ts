@@ -1,18 +1,19 @@
 /** Shows for each job what has run on a commit, or else on its nearest ancestor. */
-import { isVoidedBy, type Job } from './jobs.js';
+import { isMissed } from '../figures.js';
+import type { Job } from './jobs.js';
 import type { Attempt, Records } from './records.js';
 
 export interface History {
   readonly commit: string;
   /** The commit and its ancestors, the nearest first. */
   readonly commits: readonly string[];
-  /** Lists the files that differ between an ancestor and the commit. */
-  readonly changedSince: (ancestor: string) => readonly string[];
+  /** Returns whether the changes since an ancestor void the job's result. */
+  readonly voids: (job: Job, ancestor: string) => boolean;
 }
 
 export interface Row {
   readonly job: string;
-  /** The result on the commit, or on an ancestor that differs from it only in documents that the job does not read. */
+  /** The result on the commit, or on an ancestor that differs from it only in documents and tests that the job does not use. */
   readonly result: 'passed' | 'failed' | 'not run';
   /** The last attempt on the commit, or else on its nearest ancestor that has one. */
   readonly last?: Attempt & { readonly log: string; readonly earlierFailures: number };
@@ -24,7 +25,7 @@ export function rowsOf(jobs: readonly Job[], records: Records, history: History)
     const { name } = job;
     const [last, ...earlier] = attempts.filter((attempt) => attempt.job === name);
     if (last === undefined) return { job: name, result: 'not run' };
-    const counts = ({ commit }: Attempt): boolean => !isVoidedBy(job, history.changedSince(commit));
+    const counts = ({ commit }: Attempt): boolean => !history.voids(job, commit);
     const earlierFailures = earlier.filter(
       (each) => each.failure && (each.commit === last.commit || counts(each)),
     ).length;
@@ -44,23 +45,35 @@ function remarksOf({ result, last }: Row, commit: string): string {
     result === 'not run' && `${last.failure ? 'failed' : 'passed'} on ${shortHash(last.commit)}`,
     result !== 'not run' && last.commit !== commit && `ran on ${shortHash(last.commit)}, with the same code`,
     last.earlierFailures > 0 && `earlier failures on the same code: ${last.earlierFailures}`,
+    ...(last.figures ?? []).filter(isMissed),
     last.failure && `${last.failure}: ${last.log}`,
   ]
     .filter(Boolean)
     .join('; ');
 }
 
-export function renderTable(rows: readonly Row[], commit: string): string {
+export function renderTable(
+  rows: readonly Row[],
+  commit: string,
+  usual: ReadonlyMap<string, number>,
+): string {
   const width = Math.max('JOB'.length, ...rows.map(({ job }) => job.length));
-  const line = (job: string, result: string, seconds: string, remarks: string): string =>
-    `${job.padEnd(width)}  ${result.padEnd(7)}  ${seconds.padStart(7)}  ${remarks}`.trimEnd();
+  const line = (job: string, result: string, usually: string, seconds: string, remarks: string): string =>
+    `${job.padEnd(width)}  ${result.padEnd(7)}  ${usually.padStart(5)}  ${seconds.padStart(7)}  ${remarks}`.trimEnd();
   const totals = (['passed', 'failed', 'not run'] as const).map(
     (wanted) => `${rows.filter(({ result }) => result === wanted).length} ${wanted}`,
   );
-  const minutes = Math.round(rows.reduce((sum, { last }) => sum + (last?.seconds ?? 0), 0) / 60);
   return [
-    line('JOB', 'RESULT', 'SECONDS', 'REMARKS'),
-    ...rows.map((row) => line(row.job, row.result, String(row.last?.seconds ?? ''), remarksOf(row, commit))),
-    `\non ${shortHash(commit)}: ${totals.join(', ')}; the recorded durations add up to ${minutes} minutes`,
+    line('JOB', 'RESULT', 'USUAL', 'SECONDS', 'REMARKS'),
+    ...rows.map((row) =>
+      line(
+        row.job,
+        row.result,
+        String(usual.get(row.job) ?? ''),
+        String(row.last?.seconds ?? ''),
+        remarksOf(row, commit),
+      ),
+    ),
+    `\non ${shortHash(commit)}: ${totals.join(', ')}`,
   ].join('\n');
 }

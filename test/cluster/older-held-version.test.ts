@@ -37,7 +37,11 @@ async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
   await old.stopAndAudit();
 }
 
-describe.each(['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8', '1f7910f0'])('of commit %s', (commit) => {
+const COMMITS = ['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8', '1f7910f0'];
+
+describe.each(COMMITS)('of commit %s', (commit) => {
+  // CI opens the directories of every release, but restores only the snapshot and the backup of the newest.
+  const restoring = { tags: commit === COMMITS.at(-1) ? [] : ['campaign'] };
   const script = scriptOf(commit) as Script;
   beforeEach(() => setClock(script.endedMs));
 
@@ -45,13 +49,13 @@ describe.each(['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8', '1f7910f0'])('of 
     await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script);
   });
 
-  it('a snapshot is restored with all its data and the hold', async () => {
+  it('a snapshot is restored with all its data and the hold', restoring, async () => {
     const old = await OlderFixture.unpack(commit, 'snapshot');
     await old.restoreSnapshot();
     await expectWhole(old, script);
   });
 
-  it('a continuous backup is restored with the changes that followed its base', async () => {
+  it('a continuous backup is restored with the changes that followed its base', restoring, async () => {
     const old = await OlderFixture.unpack(commit, 'backup', 'keys');
     await old.done('backup restore --target ./backup --key-from ./keys/backup.key --config cluster.yaml');
     await expectWhole(old, script);

@@ -91,7 +91,7 @@ describe('of commit 1eea501', () => {
     await expectWhole(await OlderFixture.unpack(COMMIT, 'data'));
   });
 
-  it('a snapshot is restored, migrates its keys and loses nothing', async () => {
+  it('a snapshot is restored, migrates its keys and loses nothing', { tags: ['campaign'] }, async () => {
     setClock(script.endedMs);
     const old = await OlderFixture.unpack(COMMIT, 'snapshot');
     await old.restoreSnapshot();

@@ -38,8 +38,9 @@ export class Reader {
     const files = execFileSync('git', ['ls-files', '-z'], { cwd: projectRoot, maxBuffer: 2 ** 26 });
     for (const path of files.toString().split('\0').filter(Boolean))
       cpSync(join(projectRoot, path), join(this.folder, path));
-    for (const name of ['node_modules', 'dist'])
-      symlinkSync(join(projectRoot, name), join(this.folder, name));
+    symlinkSync(join(projectRoot, 'node_modules'), join(this.folder, 'node_modules'));
+    // `npx railkv` builds this folder again, which must not touch the build that other jobs are running.
+    cpSync(join(projectRoot, 'dist'), join(this.folder, 'dist'), { recursive: true });
     const bin = join(this.#scratch, 'bin');
     mkdirSync(bin);
     writeFileSync(join(bin, 'docker'), DOCKER, { mode: 0o755 });

@@ -1,8 +1,10 @@
 /** Runs a client program of docs/grpc.md through faults, and measures its pauses. */
+
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { railkv, type Watched } from '../cluster/faults/command-line.js';
 import { projectRoot } from '../cluster/project-root.js';
+import { figureLine } from '../figures.js';
 import { type Fault, FaultyCluster } from './faulty-cluster.js';
 
 const PAUSE_MS_MAX = 15_000;
@@ -85,12 +87,13 @@ async function measurePause(visitor: Visitor): Promise<number> {
 
 /**
  * Applies each fault to every node in turn, so that it also hits the leaders and the node that streams a watch.
- * @returns One problem for each pause that was too long.
+ * @returns With `targets`, one problem for each pause that was too long.
  */
 export async function runFaults(
   cluster: FaultyCluster,
   faults: readonly Fault[],
   visitor: Visitor,
+  { targets = false }: { readonly targets?: boolean },
 ): Promise<string[]> {
   process.once('exit', () => visitor.program.child.kill('SIGKILL'));
   const problems: string[] = [];
@@ -99,9 +102,11 @@ export async function runFaults(
     for (const { id } of cluster.nodes.nodes) {
       visitor.beforeFault?.();
       const pauseMs = await cluster.during(fault, id, () => measurePause(visitor));
-      const pause = `${id} ${fault}: ${visitor.name} paused for ${(pauseMs / 1_000).toFixed(1)} s`;
-      console.log(pause);
-      if (pauseMs > PAUSE_MS_MAX) problems.push(`${pause}, and the limit is ${PAUSE_MS_MAX / 1_000} s`);
+      const isMet = pauseMs <= PAUSE_MS_MAX;
+      const measured = `${id} ${fault}: ${visitor.name} paused for ${(pauseMs / 1_000).toFixed(1)} s`;
+      const line = figureLine({ measured, target: `${PAUSE_MS_MAX / 1_000} s`, isMet });
+      console.log(line);
+      if (targets && !isMet) problems.push(line);
       await sleep(CALM_MS);
       await measurePause(visitor);
     }

@@ -2,6 +2,7 @@
  * `npm run failover:go-java`: builds the programs of examples/grpc with the commands of docs/grpc.md, lets them buy seats of one train
  * during faults, and compares the purchases that they printed with the cluster.
  */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { connect, type RailkvClient, RailkvError } from '../../src/client/index.
 import { Watched } from '../cluster/faults/command-line.js';
 import { grpcExample } from '../cluster/grpc-examples.js';
 import { developmentCommand } from '../command-line.js';
+import { targetsOption } from '../figures.js';
 import { DATE, MANUAL_ENV, report, runFaults, startSale } from './failover.js';
 import { missingForGoAndJava } from './go-java-requirements.js';
 
@@ -23,11 +25,13 @@ const BURST = 20;
 /** This passenger already has a ticket under another request id, so the programs must print the reason of a rejection. */
 const HOLDER = 'holder';
 
-developmentCommand('npm run failover:go-java --')
+const flags = developmentCommand('npm run failover:go-java --')
   .description(
     'Build the Go and Java programs of docs/grpc.md, and check the seats that they buy while each node fails.',
   )
-  .parse();
+  .addOption(targetsOption())
+  .parse()
+  .opts<{ targets?: true }>();
 
 const missing = missingForGoAndJava();
 if (missing !== undefined) {
@@ -86,16 +90,21 @@ for (const { name, run, faults, tls } of LANGUAGES) {
     program.child.stdin?.write(`${passenger}\n`);
     return passenger;
   };
-  const tooSlow = await runFaults(cluster, faults, {
-    name,
-    program,
-    async visit() {
-      await program.printed(new RegExp(`${send()} (sold|failed:) .*\n`));
+  const tooSlow = await runFaults(
+    cluster,
+    faults,
+    {
+      name,
+      program,
+      async visit() {
+        await program.printed(new RegExp(`${send()} (sold|failed:) .*\n`));
+      },
+      beforeFault() {
+        for (let sent = 0; sent < BURST; sent++) send();
+      },
     },
-    beforeFault() {
-      for (let sent = 0; sent < BURST; sent++) send();
-    },
-  });
+    flags,
+  );
   problems.push(...tooSlow);
 
   program.child.stdin?.end(`${passengers[0]}\n${HOLDER}\n`);

@@ -2,6 +2,7 @@
  * `npm run hosts`: deploys railkv on test hosts by docs/deploy.md, and runs network faults and procedures on that one deployment.
  * The command starts itself again in new namespaces. The kernel removes them, with every host and process, however the command ends.
  */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -9,6 +10,7 @@ import { constants, cpus, loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { developmentCommand } from '../command-line.js';
 import { eventually } from '../eventually.js';
+import { targetsOption } from '../figures.js';
 import { removeGroups } from './containers.js';
 import { DISTANT_REPLICA } from './distant-replica.js';
 import { createHosts, heal, pathOn } from './hosts.js';
@@ -25,7 +27,7 @@ interface Options {
   readonly older?: string;
   readonly systemd?: string;
   readonly program: boolean;
-  readonly targets: boolean;
+  readonly targets?: true;
   readonly keep?: true;
 }
 
@@ -59,7 +61,7 @@ const command = developmentCommand('npm run hosts --')
     '--no-program',
     'link the hosts to this checkout instead of packing and installing railkv, which is faster',
   )
-  .option('--no-targets', 'judge only outcomes, and end each fault once it is reported; for a busy machine')
+  .addOption(targetsOption())
   .option('--keep', "keep the hosts' files and logs also if every case holds")
   .addHelpText(
     'after',
@@ -94,6 +96,7 @@ function chooseCases(names: readonly string[]): Case[] {
     return [older === undefined ? DEPLOY : UPGRADE_OLDER, SYSTEMD];
   }
   if (names.length > 0) return CASES.filter((each) => each === DEPLOY || names.includes(each.name));
+  if (options.targets) return [DEPLOY, ...NETWORK_CASES, THREE_SITES, DISTANT_REPLICA]; // The others have no figure.
   return CASES.filter((each) => each !== OLDER_CLIENTS || older !== undefined);
 }
 
@@ -161,7 +164,12 @@ async function runCases(cases: readonly Case[], folder: string): Promise<number>
   if (options.systemd !== undefined) await bootMachines(resolve(options.systemd), folder);
   process.chdir(pathOn('admin', 'home'));
   const date = new Date(Date.now() + 2 * DAY_MS).toISOString().slice(0, 10);
-  const session: Session = { isTimed: options.targets, hasProgram: options.program, date, orders: [] };
+  const session: Session = {
+    isTimed: options.targets === true,
+    hasProgram: options.program,
+    date,
+    orders: [],
+  };
   const trials: Trial[] = [];
   for (const [at, each] of cases.entries()) {
     console.log(`[${at + 1}/${cases.length}] ${each.name}: ${each.summary}`);
@@ -178,7 +186,7 @@ async function runCases(cases: readonly Case[], folder: string): Promise<number>
   console.log(
     `\n${held} of ${cases.length} cases hold, on ${cpus().length} cores${options.targets ? '' : '; the targets were not judged'}`,
   );
-  if ((older ?? options.systemd) === undefined && command.args.length === 0)
+  if ((older ?? options.systemd) === undefined && command.args.length === 0 && !options.targets)
     console.log('The case older-clients did not run, because it needs --older.');
   return held === cases.length ? 0 : 1;
 }

@@ -97,13 +97,16 @@ function underFault(name: string, summary: string, fault: Fault): Case {
         ),
       );
       trial.within('sales resumed after', Math.max(...firstSales) - healedMs, RESUME_MS);
-      trial.noFailure(since(healedMs + RESUME_MS), `that began ${seconds(RESUME_MS)} after the healing`);
+      trial.noLateFailure(since(healedMs + RESUME_MS), `that began ${seconds(RESUME_MS)} after the healing`);
       return;
     }
     const lastFailed = since(fromMs).findLast(hasFailed);
     if (lastFailed)
       trial.note(`the last failed operation began after ${seconds(lastFailed.startMs - fromMs)}`);
-    trial.noFailure(since(fromMs + settlesMs), `that began ${seconds(settlesMs)} after the fault or later`);
+    trial.noLateFailure(
+      since(fromMs + settlesMs),
+      `that began ${seconds(settlesMs)} after the fault or later`,
+    );
     if (isForwarded)
       trial.within(
         'slowest call',

@@ -245,7 +245,7 @@ async function olderClients(trial: Trial): Promise<void> {
       await railkv(`group transfer-leader ${group} --to ${id}`);
       await trial.awaitSales(Date.now());
     }
-    await trial.measureUntil(Date.now() + 5_000);
+    await sleep(5_000);
     await trial.stopLoad();
     trial.noFailure(load.history, 'with the older build');
   } finally {

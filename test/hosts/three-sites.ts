@@ -28,6 +28,8 @@ const HTTP_PORT = 7301;
 const WARM_UP_ROUNDS = 12;
 /** A step of an order may wait for an extra round trip, so the median of a few dozen orders varies by about that much from run to run. */
 const ROUNDS = 201;
+/** The sample of the steadier times, and of an order that is not judged. */
+const FEW_ROUNDS = 25;
 const PAID_ORDER_MS = 250;
 const SEARCH_MS = 15;
 const RETURN_MS = 60_000;
@@ -63,19 +65,19 @@ class Timings {
 
   medianMs(name: string): number {
     const times = (this.#ms.get(name) ?? []).slice(WARM_UP_ROUNDS).sort((a, b) => a - b);
-    return Math.round(times[ROUNDS >> 1] ?? Number.NaN);
+    return Math.round(times[times.length >> 1] ?? Number.NaN);
   }
 }
 
-async function medianMs(operation: (round: number) => Promise<void>): Promise<number> {
+async function medianMs(rounds: number, operation: (round: number) => Promise<void>): Promise<number> {
   const timings = new Timings();
-  for (let round = 0; round < WARM_UP_ROUNDS + ROUNDS; round += 1)
+  for (let round = 0; round < WARM_UP_ROUNDS + rounds; round += 1)
     await timings.time('all', () => operation(round));
   return timings.medianMs('all');
 }
 
 async function checkDistance(trial: Trial, { zone, hosts, roundTripMs }: Site): Promise<void> {
-  const ms = await medianMs(async () => {
+  const ms = await medianMs(FEW_ROUNDS, async () => {
     const socket = connect(HTTP_PORT, ipOf(hosts[0]));
     await once(socket, 'connect');
     socket.destroy();
@@ -85,10 +87,8 @@ async function checkDistance(trial: Trial, { zone, hosts, roundTripMs }: Site): 
 }
 
 async function measure(trial: Trial, { tickets, orders }: RailkvClient, offer: Trip): Promise<void> {
-  const judge = (what: string, ms: number, targetMs: number): void => {
-    trial.note(`${what} takes ${ms} ms`);
-    trial.expect(!trial.session.isTimed || ms <= targetMs, `the target for ${what} is ${targetMs} ms`);
-  };
+  const judge = (what: string, ms: number, targetMs: number): void =>
+    trial.figure({ measured: `${what} takes ${ms} ms`, target: `${targetMs} ms`, isMet: ms <= targetMs });
   const steps = new Timings();
   const order = async (round: number): Promise<void> => {
     const buyer = `three-sites-${round}`;
@@ -108,9 +108,9 @@ async function measure(trial: Trial, { tickets, orders }: RailkvClient, offer: T
     });
     trial.expect(offers.length > 0, 'a search found no train');
   };
-  judge('a paid order', await medianMs(order), PAID_ORDER_MS);
+  judge('a paid order', await medianMs(trial.session.isTimed ? ROUNDS : FEW_ROUNDS, order), PAID_ORDER_MS);
   trial.note(['place', 'pay', 'bank', 'get'].map((step) => `${step} ${steps.medianMs(step)} ms`).join(', '));
-  judge('a search', await medianMs(search), SEARCH_MS);
+  judge('a search', await medianMs(FEW_ROUNDS, search), SEARCH_MS);
 }
 
 const awaitLeaders = (): Promise<boolean> =>

@@ -1,7 +1,9 @@
 /** The rig for one scene on the hosts: its figures, the targets that it has missed, and the check of the guarantees at its end. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient, Trip } from '../../src/client/index.js';
 import { eventually } from '../eventually.js';
+import { type Figure, figureLine } from '../figures.js';
 import { describeFailure, type Entry, hasFailed, isSold, ordersIn } from '../rig/history.js';
 import type { Load } from '../rig/load/load.js';
 import type { LoadPlan } from '../rig/load/plan.js';
@@ -17,7 +19,7 @@ export type Case = Omit<Script<Trial>, 'checks'>;
 
 /** What the cases on one deployment share. */
 export interface Session {
-  /** Whether durations and failed orders are judged. Both depend on the machine's load. */
+  /** Whether the targets are judged. Otherwise each fault ends as soon as it is reported. */
   readonly isTimed: boolean;
   readonly hasProgram: boolean;
   /** The date for which the loads order. */
@@ -54,22 +56,32 @@ export class Trial extends Rig {
     this.say(`    ${figure}`);
   }
 
-  /** Records a duration, and judges it against its target. */
-  within(what: string, ms: number, targetMs: number): void {
-    this.note(`${what} ${seconds(ms)}`);
+  /** Prints a figure, which fails the case only if the session is timed. */
+  figure(figure: Figure): void {
+    this.figures.push(figure.measured);
+    this.say(`    ${figureLine({ ...figure, measured: `${this.name}: ${figure.measured}` })}`);
     this.expect(
-      !this.session.isTimed || ms <= targetMs,
-      `${what} ${seconds(ms)}, but the target is ${seconds(targetMs)}`,
+      !this.session.isTimed || figure.isMet,
+      `${figure.measured}, but the target is ${figure.target}`,
     );
+  }
+
+  within(what: string, ms: number, targetMs: number): void {
+    this.figure({ measured: `${what} ${seconds(ms)}`, target: seconds(targetMs), isMet: ms <= targetMs });
   }
 
   /** Judges that none of the operations has failed. */
   noFailure(entries: readonly Entry[], when: string): void {
     const failed = entries.filter(hasFailed);
-    if (this.session.isTimed && failed[0] !== undefined)
+    if (failed[0] !== undefined)
       this.report([
         `${failed.length} of ${entries.length} operations failed ${when}: ${describeFailure(failed[0])}`,
       ]);
+  }
+
+  /** Judges the operations that began after a time limit. Only a timed session has waited for them. */
+  noLateFailure(entries: readonly Entry[], when: string): void {
+    if (this.session.isTimed) this.noFailure(entries, when);
   }
 
   /** Lets time pass for a measurement. */

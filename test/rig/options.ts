@@ -1,10 +1,12 @@
 /** The options of `npm run demo`. Each changes the scenes that it concerns, and the others ignore it. */
+
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { PROVIDER_NAMES } from '../../src/railway/config/payments-section.js';
 import { mainOf } from '../cluster/node-processes.js';
 import { count, positive, whole } from '../command-line.js';
+import { targetsOption } from '../figures.js';
 import { cacheOption } from './cluster/cache-option.js';
 
 export interface Options {
@@ -16,6 +18,7 @@ export interface Options {
   readonly from?: string;
   readonly keep?: true;
   readonly short?: true;
+  readonly targets?: true;
   readonly rate?: number;
   readonly seats?: number;
   readonly pressure?: number;
@@ -53,6 +56,7 @@ export const withOptions = (command: Command): Command =>
     .option('--unsynced', 'a control: the nodes sync no write, so a power cut must fail the scene')
     .option('--rate <n>', 'buyers per second; in the rush, the most that the room admits', positive)
     .option('--short', 'a smaller form of paid-sale, bookings, recovery, storm and rush')
+    .addOption(targetsOption())
     .option('--keep', 'keep the data, the logs and the history also if the scene passes')
     .optionsGroup('The sale of a hot train:')
     .option('--seats <n>', 'the seats of the hot train (default: 60)', count)

@@ -61,7 +61,7 @@ it('refunds the sales that a recovery loses, and sells again', async () => {
 it.skipIf(lacks(() => missingRequirement() === undefined))(
   'a deployment on separate hosts sells while the services are cut from a leader',
   async () => {
-    const out = await play('--no-program --no-targets services-cut-from-leader', 0, 'hosts');
+    const out = await play('--no-program services-cut-from-leader', 0, 'hosts');
     expect(out).toContain('2 of 2 cases hold');
   },
 );

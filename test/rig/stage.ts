@@ -1,9 +1,11 @@
 /** The rig for a cluster on this machine, and the type of its scenes. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Said } from '../cluster/faults/command-line.js';
+import { type Figure, figureLine } from '../figures.js';
 import { describeCaches } from './cluster/cache-option.js';
 import { Cluster, type ClusterPlan } from './cluster/cluster.js';
 import type { Layout, Moves } from './cluster/layout.js';
@@ -42,6 +44,15 @@ export class Stage extends Rig {
     readonly options: Options = {},
   ) {
     super(cluster.directory);
+  }
+
+  /** Prints a figure, which fails the scene only with `--targets`. */
+  figure(figure: Figure): void {
+    this.say(figureLine(figure));
+    this.expect(
+      !this.options.targets || figure.isMet,
+      `${figure.measured}, but the target is ${figure.target}`,
+    );
   }
 
   /** Times a part of the scene, for its figures. */

@@ -56,7 +56,7 @@ export const UNNOTICED: readonly Step[] = [showFigures, noFailedPurchase, auditP
 
 /**
  * The check of a scene that may exceed the machine's capacity, in which purchases may fail with SERVER_BUSY.
- * @param successShareMin It holds for each phase, so that a quiet phase cannot make up for a bad one.
+ * @param successShareMin This target holds for each phase, so that a quiet phase cannot make up for a bad one.
  */
 export const withinOverload =
   (pauseMsMax: number, successShareMin: number): Step =>
@@ -65,15 +65,18 @@ export const withinOverload =
     const others = failedIn(stage).filter(({ outcome }) => outcome !== 'SERVER_BUSY').length;
     const pauseMs = Math.max(...pausesOf(stage.history, wholeOf(stage)).map(({ lengthMs }) => lengthMs));
     stage.check(`no purchase failed except with SERVER_BUSY (${others} did)`, others === 0);
-    stage.check(
-      `no line paused for more than ${pauseMsMax} ms (the longest pause was ${pauseMs} ms)`,
-      pauseMs <= pauseMsMax,
-    );
+    stage.figure({
+      measured: `a line paused for ${pauseMs} ms`,
+      target: `${pauseMsMax} ms`,
+      isMet: pauseMs <= pauseMsMax,
+    });
     for (const phase of stage.phases) {
       const share = successShare(stage.history, phase);
-      stage.check(
-        `at least ${percent(successShareMin)} of the purchases succeeded in "${phase.name}" (${percent(share)} did)`,
-        share >= successShareMin,
-      );
+      stage.check(`purchases succeeded in "${phase.name}"`, share > 0);
+      stage.figure({
+        measured: `${percent(share)} of the purchases succeeded in "${phase.name}"`,
+        target: percent(successShareMin),
+        isMet: share >= successShareMin,
+      });
     }
   };

@@ -44,7 +44,7 @@ function chain(name: string, ...names: string[]): Scene {
   return { ...scenes[0]!, name, summary: `on one cluster: ${names.join(', ')}`, steps };
 }
 
-const CHAINS = {
+export const CHAINS: Readonly<Record<string, readonly string[]>> = {
   groups: ['split', 'ack-quorum', 'move', 'compact', 'rolling'],
   nodes: ['join', 'snapshot', 'decommission'],
 };

@@ -11,7 +11,7 @@ export interface RushPlan {
   readonly lateMs: number;
   /** The room's highest admission rate, in buyers per second. If absent, the room's default applies. */
   readonly rateMax?: number;
-  /** The largest share of the seats that the scripts may win. If absent, the bound of a fair lottery applies. */
+  /** The target for the share of the seats that the scripts win. They win more on a machine that answers the polls late. */
   readonly scriptShareMax?: number;
 }
 

@@ -262,7 +262,7 @@ class Rush {
     const { drawn, serving: admitted } = await this.#room();
     const early = crowd.buyers.filter(({ isEarly }) => isEarly);
     const earlyScripts = early.filter(({ isScript }) => isScript).length;
-    const { sold, scriptSeats, bound, wrong } = judge(plan, {
+    const { sold, scriptSeats, bound, wrong, isShareMet } = judge(plan, {
       orders,
       earlyScripts,
       drawn,
@@ -276,6 +276,12 @@ class Rush {
     this.stage.say(
       `audit: the scripts were ${percent(earlyScripts, early.length)} of the ${early.length} early buyers, and won ${scriptSeats} seats: ${percent(scriptSeats, plan.seats)} (limit ${percent(bound, plan.seats)})`,
     );
+    if (plan.scriptShareMax !== undefined)
+      stage.figure({
+        measured: `the scripts won ${percent(scriptSeats, plan.seats)} of the seats`,
+        target: percent(plan.scriptShareMax, 1),
+        isMet: isShareMet,
+      });
     stage.report([...wrong, ...crowd.wrong]);
   }
 

@@ -26,7 +26,7 @@ it('accepts the share of a fair lottery, and rejects a larger one', () => {
   expect(judge(PLAN, outcomeWith(20)).wrong).toEqual([]);
   expect(judge(PLAN, outcomeWith(35)).wrong).toEqual([expect.stringContaining('the scripts won 35')]);
   const fixed = { ...PLAN, scriptShareMax: 0.15 };
-  expect([15, 16].map((seats) => judge(fixed, outcomeWith(seats)).wrong.length)).toEqual([0, 1]);
+  expect([15, 16].map((seats) => judge(fixed, outcomeWith(seats)).isShareMet)).toEqual([true, false]);
 });
 
 it('does not blame the lottery for scripts that joined after it', () => {

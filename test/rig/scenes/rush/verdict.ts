@@ -51,12 +51,12 @@ function lotteryBound({ earlyScripts, drawn, admittedWhenFull, orders }: Outcome
   return binomialBound(earlyScripts, admittedWhenFull / drawn, FALSE_ALARM) + returned + late;
 }
 
-export function judge({ seats, scriptShareMax }: RushPlan, outcome: Outcome) {
+export function judge({ seats, scriptShareMax = 1 }: RushPlan, outcome: Outcome) {
   const { orders, admitted } = outcome;
   const sold = orders.flatMap((order) => order.seats);
   const winners = orders.filter((order) => order.seats.length > 0);
   const scriptSeats = winners.filter(({ isScript }) => isScript).flatMap((order) => order.seats).length;
-  const bound = scriptShareMax === undefined ? lotteryBound(outcome) : Math.floor(scriptShareMax * seats);
+  const bound = lotteryBound(outcome);
   const wrong: string[] = [];
   if (sold.length !== seats) wrong.push(`${sold.length} of ${seats} seats are sold`);
   if (new Set(sold).size !== sold.length) wrong.push('a seat is sold twice');
@@ -66,5 +66,5 @@ export function judge({ seats, scriptShareMax }: RushPlan, outcome: Outcome) {
     if (orderId.startsWith(BYPASS) || place > admitted)
       wrong.push(`${buyer} bypassed the queue with the order ${orderId}`);
   if (scriptSeats > bound) wrong.push(`the scripts won ${scriptSeats} seats, and may win ${bound}`);
-  return { sold: sold.length, scriptSeats, bound, wrong };
+  return { sold: sold.length, scriptSeats, bound, wrong, isShareMet: scriptSeats <= scriptShareMax * seats };
 }
