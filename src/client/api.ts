@@ -4,15 +4,16 @@
  */
 
 import type { ClusterCalls } from './admin/cluster.js';
-import type { OperationsApi } from './admin/operations-api.js';
-import type { ItinerariesApi } from './itineraries/itineraries-api.js';
+import type { Operations } from './admin/operations.js';
+import type { Itineraries } from './itineraries/itineraries.js';
 import type { Kv } from './kv/kv.js';
-import type { LedgerApi } from './ledger/ledger-api.js';
-import type { MessagesApi } from './orders/messages-api.js';
-import type { OrdersApi } from './orders/orders-api.js';
-import type { PaymentsApi } from './orders/payments-api.js';
-import type { RoomsApi } from './orders/rooms-api.js';
-import type { StaffApi } from './staff/staff-api.js';
+import type { Ledger } from './ledger/ledger.js';
+import type { Messages } from './orders/messages.js';
+import type { Orders } from './orders/orders.js';
+import type { Payments } from './orders/payments.js';
+import type { Rooms } from './orders/rooms.js';
+import type { Staff } from './staff/staff.js';
+import type { TicketSales } from './tickets/ticket-sales.js';
 import type { Tickets } from './tickets/tickets.js';
 
 /**
@@ -80,28 +81,7 @@ export type TicketsApi = Pick<Tickets, keyof Tickets>;
  * The calls of `tickets` that publish, change and archive runs.
  * @interface
  */
-export type TicketsOperatorApi = Pick<
-  Tickets,
-  | 'enterLost'
-  | 'block'
-  | 'unblock'
-  | 'sampleJourneys'
-  | 'registerLines'
-  | 'publish'
-  | 'setSale'
-  | 'setSaleTimes'
-  | 'setDelays'
-  | 'amend'
-  | 'cancelRun'
-  | 'backdate'
-  | 'previewBackdate'
-  | 'suspendRun'
-  | 'resumeRun'
-  | 'seal'
-  | 'retire'
-  | 'previewAmend'
-  | 'previewCancelRun'
->;
+export type TicketsOperatorApi = Pick<Tickets, Exclude<keyof Tickets, keyof TicketSales>>;
 
 /**
  * Inspects nodes, routes and replicas, and changes individual Raft groups. A `node` parameter is a node id or a client address
@@ -115,3 +95,70 @@ export type ClusterApi = Pick<ClusterCalls, keyof ClusterCalls>;
  * @interface
  */
 export type KvApi = Pick<Kv, keyof Kv>;
+
+/**
+ * Manages nodes, replica placement, maintenance mode and settings. Calls are routed to the leader of the placement driver (group
+ * 0).
+ *
+ * Results are protobuf messages, whose fields are documented in proto/railkv/v1/placement.proto. In a nested message, an absent
+ * field means 0, false or empty.
+ * @interface
+ */
+export type OperationsApi = Pick<Operations, keyof Operations>;
+
+/**
+ * Finds journeys with up to two changes.
+ * @interface
+ */
+export type ItinerariesApi = Pick<Itineraries, keyof Itineraries>;
+
+/**
+ * Consumes the outbox, and records the results of its tasks. The outbox is the list of pending tasks that each
+ * order stores in its own row: payments to close, refunds to issue and notifications to send.
+ * @interface
+ */
+export type LedgerApi = Pick<Ledger, keyof Ledger>;
+
+/**
+ * Lists and resends notifications, through the notification service.
+ * @interface
+ */
+export type MessagesApi = Pick<Messages, keyof Messages>;
+
+/**
+ * Sells tickets at a price: fares, orders, payments and refunds. Amounts are integers in the currency's smallest unit, and
+ * `formatAmount` formats them for display. Calls discover the services automatically, and reject with SERVICES_AWAY if none is
+ * running.
+ * @interface
+ */
+export type OrdersApi = Pick<Orders, keyof Orders>;
+
+/**
+ * Operator calls of the payment service.
+ * @interface
+ */
+export type PaymentsApi = Pick<Payments, keyof Payments>;
+
+/**
+ * Waiting rooms, which admit buyers to a crowded sale in a fair order. A buyer joins a room, waits for the turn, and gives the pass to
+ * `orders.place`. `list`, `get`, `join` and `waitForTurn` call an order service, and reject with SERVICES_AWAY if none is running.
+ * It also has the calls of {@link RoomsOperatorApi}.
+ * @interface
+ */
+export type RoomsApi = Pick<Rooms, keyof Rooms>;
+
+/**
+ * The calls of `rooms` that create and change waiting rooms.
+ * @interface
+ */
+export type RoomsOperatorApi = Pick<
+  Rooms,
+  'create' | 'pause' | 'resume' | 'extend' | 'postpone' | 'cover' | 'end'
+>;
+
+/**
+ * Passenger lists, ticket checks and reports. The calls need the role staff, operator or service, and are audited. An agency may call
+ * `orders`, `findTickets` and the reports too, and they then cover only the orders that it has sold.
+ * @interface
+ */
+export type StaffApi = Pick<Staff, keyof Staff>;

@@ -63,7 +63,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const orderCommands = new OrderCommands(context, commands, () => tickets);
   const services = new ServiceCalls(context, placement);
   const ledger = new Ledger(context, orderCommands);
-  const tickets: Tickets = new Tickets(context, placement, commands, reads, search, orderCommands, feeds);
+  const tickets: Tickets = new Tickets(commands, orderCommands, context, placement, reads, search, feeds);
   const cluster = new ClusterCalls(context, placement);
   const orders = new Orders(context, services, orderCommands);
   return {

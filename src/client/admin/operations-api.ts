@@ -2,7 +2,6 @@
 
 import type { pb } from '../../proto/index.js';
 import type { CallOptions } from '../call-options.js';
-import type { Operations } from './operations.js';
 
 /** A node's descriptor, with its liveness, disk space and replica counts as the placement driver sees them. */
 export type NodeInfo = pb.NodePicture.$Properties;
@@ -43,13 +42,3 @@ export interface NodeChangeOptions extends CallOptions {
   /** For a drain: proceeds even if stopping the node would stop the sales of some groups. */
   readonly allowOutage?: boolean;
 }
-
-/**
- * Manages nodes, replica placement, maintenance mode and settings. Calls are routed to the leader of the placement driver (group
- * 0).
- *
- * Results are protobuf messages, whose fields are documented in proto/railkv/v1/placement.proto. In a nested message, an absent
- * field means 0, false or empty.
- * @interface
- */
-export type OperationsApi = Pick<Operations, keyof Operations>;

@@ -3,13 +3,6 @@
 import type { ReadCallOptions } from '../call-options.js';
 import type { TripFares } from '../orders/orders-api.js';
 import type { Offer, SearchRequest, StopTime, UnansweredLine } from '../types/ticket-types.js';
-import type { Itineraries } from './itineraries.js';
-
-/**
- * Finds journeys with up to two changes.
- * @interface
- */
-export type ItinerariesApi = Pick<Itineraries, keyof Itineraries>;
 
 /** The parameters of `itineraries.search`. */
 export interface ItinerarySearchRequest

@@ -15,7 +15,7 @@ import type { ClientContext } from '../context.js';
 import type { CallQueue } from '../delivery/call-queue.js';
 import type { Reads } from '../delivery/reads.js';
 import { searchQueue } from '../delivery/search-queue.js';
-import type { OrdersApi } from '../orders/orders-api.js';
+import type { Orders } from '../orders/orders.js';
 import type { ServiceCalls } from '../orders/service-calls.js';
 import type { Deadline } from '../retry/deadline.js';
 import { matchStations, type Search } from '../tickets/search.js';
@@ -41,7 +41,7 @@ export class Itineraries {
     private readonly reads: Reads,
     private readonly searcher: Search,
     private readonly services: Pick<ServiceCalls, 'ask'>,
-    private readonly orders: Pick<OrdersApi, 'fares'>,
+    private readonly orders: Pick<Orders, 'fares'>,
   ) {
     this.#queue = searchQueue(context.env.clock, context.directory, context.backlog);
   }

@@ -1,19 +1,21 @@
 /** Deletes the keys with a prefix, one page at a time. They may lie in many groups, so no single command could delete them. */
+
 import { pb } from '../../proto/index.js';
 import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
 import { DELETE_PAGE_KEYS_MAX } from '../../proto/kv-txn.js';
-import type { KvApi } from '../api.js';
 import { invalidArgument } from '../arguments.js';
 import type { Commands } from '../delivery/commands.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
 import { withoutServiceKeys } from './key-ranges.js';
-import type { KvDeletePrefixOptions, KvPrefixDeleted } from './kv-types.js';
+import type { KvDeletePrefixOptions, KvPrefixDeleted, KvScanOptions } from './kv-types.js';
 
 /** The most bytes of keys in one command, so that it fits into the smallest `limits.entryBytes`, which is 64 KiB. */
 const PAGE_BYTES_MAX = 60 * 1_024;
 
 export async function deletePrefix(
-  kv: Pick<KvApi, 'scanPages'>,
+  kv: {
+    scanPages(options: KvScanOptions & { readonly keysOnly: true }): AsyncIterable<readonly pb.KvPair[]>;
+  },
   commands: Commands,
   prefix: string,
   { onProgress, ...call }: KvDeletePrefixOptions,

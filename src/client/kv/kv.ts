@@ -5,7 +5,6 @@ import type { pb } from '../../proto/index.js';
 import { decodeKey, plainKey, SPACE_PLAIN } from '../../proto/keys.js';
 import { txnKeys, txnProblem } from '../../proto/kv-txn.js';
 import { KV } from '../../proto/services.js';
-import type { KvApi } from '../api.js';
 import {
   checkInteger,
   checkList,
@@ -78,7 +77,7 @@ const OPTIONS = {
   watch: { key: 'string', ...RANGE_OPTIONS, ...FEED_OPTIONS },
   lock: { ttlMs: 'number', waitMs: 'number', value: 'bytes' },
   settle: {},
-} as const satisfies Record<Exclude<keyof KvApi, `${string}Pages`>, OptionTypes>;
+} as const satisfies Record<Exclude<keyof Kv, `${string}Pages`>, OptionTypes>;
 const SWAP_FIELDS = { expected: 'bytes', value: 'bytes', ttlMs: 'number', keepTtl: 'boolean' } as const;
 
 export class Kv {

@@ -9,14 +9,6 @@ import type { RailkvError } from '../../proto/errors.js';
 import type { CallOptions } from '../call-options.js';
 import type { RefundTerms } from '../types/money-types.js';
 import type { Order } from '../types/ticket-types.js';
-import type { Ledger } from './ledger.js';
-
-/**
- * Consumes the outbox, and records the results of its tasks. The outbox is the list of pending tasks that each
- * order stores in its own row: payments to close, refunds to issue and notifications to send.
- * @interface
- */
-export type LedgerApi = Pick<Ledger, keyof Ledger>;
 
 /**
  * One call that a service has served. The fields are those of the audit log in docs/reference/security.md.

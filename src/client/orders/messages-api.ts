@@ -1,7 +1,6 @@
 /** Types of the messages API, which shows the delivery state of the notifications that buyers get about their orders. */
 
 import type { BuyerOption, CallOptions } from '../call-options.js';
-import type { Messages } from './messages.js';
 
 /** A notification about one change of an order. */
 export interface OrderMessage {
@@ -28,12 +27,6 @@ export interface OrderMessage {
   /** When the order changed, in milliseconds since the epoch. */
   readonly atMs: number;
 }
-
-/**
- * Lists and resends notifications, through the notification service.
- * @interface
- */
-export type MessagesApi = Pick<Messages, keyof Messages>;
 
 /** Options of `messages.list`. */
 export interface ListMessagesOptions extends CallOptions, BuyerOption {

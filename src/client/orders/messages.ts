@@ -1,10 +1,12 @@
 /** Implements `MessagesApi` with calls to the notification service. */
+
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import { NOTIFICATIONS } from '../../proto/services.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
-import type { LedgerApi, OutboxTask } from '../ledger/ledger-api.js';
+import type { Ledger } from '../ledger/ledger.js';
+import type { OutboxTask } from '../ledger/ledger-api.js';
 import type { ListMessagesOptions, OrderMessage } from './messages-api.js';
 import type { ServiceCalls } from './service-calls.js';
 
@@ -17,7 +19,7 @@ export class Messages {
   /** @internal */
   constructor(
     private readonly services: Pick<ServiceCalls, 'ask'>,
-    private readonly ledger: Pick<LedgerApi, 'listOutbox'>,
+    private readonly ledger: Pick<Ledger, 'listOutbox'>,
   ) {}
 
   /**

@@ -4,15 +4,6 @@ import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { RefundTerms } from '../types/money-types.js';
 import type { Order } from '../types/ticket-types.js';
 import type { Booking } from './booking-types.js';
-import type { Orders } from './orders.js';
-
-/**
- * Sells tickets at a price: fares, orders, payments and refunds. Amounts are integers in the currency's smallest unit, and
- * `formatAmount` formats them for display. Calls discover the services automatically, and reject with SERVICES_AWAY if none is
- * running.
- * @interface
- */
-export type OrdersApi = Pick<Orders, keyof Orders>;
 
 /** The terms under which tickets are sold. */
 export interface SaleTerms {

@@ -1,13 +1,6 @@
 /** Types of the payments API, with which operators retry refunds and reconcile payments. Buyers pay through `orders`. */
 
 import type { CallOptions } from '../call-options.js';
-import type { Payments } from './payments.js';
-
-/**
- * Operator calls of the payment service.
- * @interface
- */
-export type PaymentsApi = Pick<Payments, keyof Payments>;
 
 /** Options of `payments.reconcile`. */
 export interface ReconcileOptions extends CallOptions {

@@ -3,26 +3,8 @@
 import type { PassStanding, Room } from '../../rules/orders/room-pass.js';
 import type { RoomSettings } from '../../rules/orders/rooms.js';
 import type { CallOptions } from '../call-options.js';
-import type { Rooms } from './rooms.js';
 
 export type { PassStanding, Room, RoomSettings };
-
-/**
- * Waiting rooms, which admit buyers to a crowded sale in a fair order. A buyer joins a room, waits for the turn, and gives the pass to
- * `orders.place`. `list`, `get`, `join` and `waitForTurn` call an order service, and reject with SERVICES_AWAY if none is running.
- * It also has the calls of {@link RoomsOperatorApi}.
- * @interface
- */
-export type RoomsApi = Pick<Rooms, keyof Rooms>;
-
-/**
- * The calls of `rooms` that create and change waiting rooms.
- * @interface
- */
-export type RoomsOperatorApi = Pick<
-  Rooms,
-  'create' | 'pause' | 'resume' | 'extend' | 'postpone' | 'cover' | 'end'
->;
 
 /** The parameters of `rooms.create`. Times are milliseconds since the epoch. */
 export interface NewRoom {

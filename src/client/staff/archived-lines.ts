@@ -9,8 +9,9 @@ import { compareText } from '../../env/sorted.js';
 import { RailkvError } from '../../proto/errors.js';
 import { decodeKey, SPACE_LINES } from '../../proto/keys.js';
 import { NAME_LENGTH_MAX } from '../../rules/trains/run-limits.js';
-import type { ClusterApi, TicketsApi } from '../api.js';
+import type { ClusterCalls } from '../admin/cluster.js';
 import type { ReadCallOptions } from '../call-options.js';
+import type { RunReads } from '../tickets/run-reads.js';
 import type { RunKey } from '../types/ticket-types.js';
 
 const CONCURRENCY = 16;
@@ -18,13 +19,13 @@ const CONCURRENCY = 16;
 const LOWEST = ' ';
 
 export interface ArchiveReader {
-  readonly tickets: Pick<TicketsApi, 'run'>;
-  readonly cluster: Pick<ClusterApi, 'routes'>;
+  readonly tickets: Pick<RunReads, 'run'>;
+  readonly cluster: Pick<ClusterCalls, 'routes'>;
 }
 
 /** Whether runs of this date may have been archived, on the given line or otherwise on any line. */
 export async function hasArchivedRuns(
-  reader: ArchiveReader & { readonly tickets: Pick<TicketsApi, 'lines'> },
+  reader: ArchiveReader & { readonly tickets: Pick<RunReads, 'lines'> },
   date: string,
   line: string | undefined,
   options: ReadCallOptions,

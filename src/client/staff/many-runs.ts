@@ -2,12 +2,14 @@
  * The staff's calls that span many runs: the reports and the search for a passenger. They read run by run, because totals or an
  * index across runs would have to be written by every sale. The listing of a line marks the runs without orders, which need no call.
  */
+
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { RailkvError } from '../../proto/errors.js';
 import { DAY_MS } from '../../rules/dates.js';
-import type { ClusterApi, TicketsApi } from '../api.js';
+import type { ClusterCalls } from '../admin/cluster.js';
 import type { ReadCallOptions } from '../call-options.js';
+import type { RunReads } from '../tickets/run-reads.js';
 import type { Order, RunKey, RunSummary } from '../types/ticket-types.js';
 import { archivedLines } from './archived-lines.js';
 import { CashTally } from './cash-tally.js';
@@ -22,7 +24,7 @@ import type {
   SegmentLoad,
 } from './report-types.js';
 import { loadOf, SalesTally, segmentsOf } from './sales-tally.js';
-import type { ListedOrder, StaffApi } from './staff-api.js';
+import type { ListedOrder } from './staff-api.js';
 
 /**
  * How many runs or lines are read concurrently. The limit is low, because the nodes must load each run from disk while they serve sales.
@@ -32,9 +34,14 @@ const LAST_DATE_MS = Date.parse('9999-12-31');
 
 export class ManyRuns {
   constructor(
-    private readonly tickets: Pick<TicketsApi, 'lines' | 'runs' | 'run'>,
-    private readonly staff: Pick<StaffApi, 'orders'>,
-    private readonly cluster: Pick<ClusterApi, 'routes'>,
+    private readonly tickets: Pick<RunReads, 'lines' | 'runs' | 'run'>,
+    private readonly staff: {
+      orders(
+        run: RunKey,
+        options: ReadCallOptions & { readonly passenger?: string },
+      ): AsyncIterable<ListedOrder>;
+    },
+    private readonly cluster: Pick<ClusterCalls, 'routes'>,
   ) {}
 
   async find(passenger: string, date: string, options: ManyRunsOptions): Promise<ListedOrder[]> {

@@ -1,7 +1,6 @@
 /** The types of `railkv.staff`: the calls with which a railway's staff read the orders of all buyers. */
 
 import type { Order } from '../types/ticket-types.js';
-import type { Staff } from './staff.js';
 
 export type * from './report-types.js';
 
@@ -40,10 +39,3 @@ export interface CheckUndoing {
   /** Why the check is undone (1 to 200 characters). The buyer can read it. */
   readonly reason: string;
 }
-
-/**
- * Passenger lists, ticket checks and reports. The calls need the role staff, operator or service, and are audited. An agency may call
- * `orders`, `findTickets` and the reports too, and they then cover only the orders that it has sold.
- * @interface
- */
-export type StaffApi = Pick<Staff, keyof Staff>;

@@ -4,7 +4,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import type { SignedTicket } from '../../rules/orders/barcode.js';
-import type { ClusterApi, TicketsApi } from '../api.js';
+import type { ClusterCalls } from '../admin/cluster.js';
 import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
@@ -13,6 +13,7 @@ import { runSubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch, LineFeedOptions } from '../feed/feed-types.js';
 import type { Feeds } from '../feed/feeds.js';
 import { requireOrderAddress } from '../tickets/order-commands.js';
+import type { RunReads } from '../tickets/run-reads.js';
 import type { RunKey } from '../types/ticket-types.js';
 import { checkResultFrom, listedFrom } from './check-results.js';
 import { ManyRuns } from './many-runs.js';
@@ -27,8 +28,8 @@ export class Staff {
     private readonly context: ClientContext,
     private readonly reads: Reads,
     private readonly commands: Commands,
-    tickets: TicketsApi,
-    cluster: ClusterApi,
+    tickets: RunReads,
+    cluster: ClusterCalls,
     private readonly feeds: Feeds,
   ) {
     this.#runs = new ManyRuns(tickets, this, cluster);

@@ -1,13 +1,14 @@
 /** Finds the journey that a purchase names by its train number, date and stations. */
+
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { matchingTrains } from '../../rules/trains/train-names.js';
-import type { TicketsApi } from '../api.js';
 import type { CallOptions, ReadCallOptions } from '../call-options.js';
 import type { RunDetail, RunSummary, Trip, TripChoice } from '../types/ticket-types.js';
+import type { RunReads } from './run-reads.js';
 import { matchStations } from './search.js';
 
 export type NamedTrip = Exclude<TripChoice, { readonly offer: Trip }>;
-export type Timetable = Pick<TicketsApi, 'search' | 'stations' | 'runs' | 'run'>;
+export type Timetable = Pick<RunReads, 'search' | 'stations' | 'runs' | 'run'>;
 
 /** The most lines whose runs are listed to find a train that a search does not offer. */
 const LINES_MAX = 16;

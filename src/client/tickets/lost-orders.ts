@@ -1,17 +1,18 @@
 /** Implements `tickets.enterLost`. */
+
 import { RailkvError } from '../../proto/errors.js';
 import { REQUEST_ID } from '../../proto/order-limits.js';
 import { formatOrderReference } from '../../rules/orders/order-reference.js';
-import type { TicketsApi } from '../api.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { LostOrder, Order, Trip } from '../types/ticket-types.js';
 import type { OrderCommands } from './order-commands.js';
+import type { TicketSales } from './ticket-sales.js';
 
 const DECLARED = { lostTicket: true, noPrice: true, auditReason: 'lost ticket' } as const;
 
 /** @param timeoutMs The time for finding the train. */
 export async function enterLostOrder(
-  tickets: Pick<TicketsApi, 'order'>,
+  tickets: Pick<TicketSales, 'order'>,
   orders: OrderCommands,
   lost: LostOrder & CallOptions & BuyerOption,
   timeoutMs: number,

@@ -2,13 +2,16 @@
 
 import { RailkvError } from '../../proto/errors.js';
 import { STATIONS_PER_QUERY_MAX } from '../../rules/cluster/placement-limits.js';
-import type { TicketsApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
+import type { LineRegistration } from '../types/catalogue-types.js';
 import type { StopTime } from '../types/ticket-types.js';
+import type { RunReads } from './run-reads.js';
 
 const KNOWN_MAX = 100_000;
 
-type Catalogue = Pick<TicketsApi, 'stations' | 'registerLines'>;
+interface Catalogue extends Pick<RunReads, 'stations'> {
+  registerLines(lines: readonly LineRegistration[], options: CallOptions): Promise<unknown>;
+}
 
 export class PlanStations {
   /** The pairs of a line and a station that are registered. They never become outdated, because the catalogue removes nothing. */

@@ -2,11 +2,12 @@
  * Finds example journeys for a visitor who knows no station name: the pairs of first and last stations that the most trains will
  * serve.
  */
+
 import { RailkvError } from '../../proto/errors.js';
-import type { TicketsApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
 import type { Line, SampleJourney, Station } from '../types/catalogue-types.js';
 import type { RunSummary } from '../types/ticket-types.js';
+import type { RunReads } from './run-reads.js';
 
 /** These limits bound the cost on a large railway, where the result is a sample. */
 const COMPARED_LINES_MAX = 64;
@@ -15,7 +16,7 @@ const RUNS_PER_LINE_MAX = 1_000;
 /** A station lookup takes at most 64 names. */
 const JOURNEYS_MAX = 32;
 
-type Timetable = Pick<TicketsApi, 'lines' | 'runs' | 'stations'>;
+type Timetable = Pick<RunReads, 'lines' | 'runs' | 'stations'>;
 
 interface Pair {
   /** The next run between the two stations. */

@@ -1,33 +1,17 @@
-/** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
+/** Implements `TicketsApi`, and adds the operator's calls to those that it inherits. Each method only translates its arguments into one command or read. */
 
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
+import { runKey } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import {
   defaultLinesPerGroup,
   LINES_PER_GROUP_MAX,
   UNSHARED_LINES_MAX,
 } from '../../rules/cluster/placement-limits.js';
-import { presentStops } from '../../rules/trains/added-stops.js';
-import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
-import { checkInteger, checkObject, invalidArgument } from '../arguments.js';
-import type {
-  BuyerOption,
-  CallOptions,
-  CommandOptions,
-  NoPriceOption,
-  ReadCallOptions,
-} from '../call-options.js';
-import type { ClientContext } from '../context.js';
-import type { Commands, ResultMapping } from '../delivery/commands.js';
-import { readLatest } from '../delivery/default-read.js';
-import type { Reads } from '../delivery/reads.js';
-import { replayOf } from '../delivery/replay.js';
-import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
-import type { ChangeBatch, LineFeedOptions, RunChange } from '../feed/feed-types.js';
-import type { Feeds } from '../feed/feeds.js';
-import type { Placement } from '../routing/placement.js';
+import type { BuyerOption, CallOptions, CommandOptions, ReadCallOptions } from '../call-options.js';
+import type { ResultMapping } from '../delivery/commands.js';
+import { runSubject } from '../delivery/unknown-outcome.js';
 import type { Amendment, Backdating, Cancellation, SuspensionRequest } from '../types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from '../types/amendment-types.js';
 import type {
@@ -36,129 +20,26 @@ import type {
   LineRegistration,
   Registration,
   SampleJourney,
-  Station,
-  StationLines,
 } from '../types/catalogue-types.js';
 import type { DelayReport } from '../types/delay-types.js';
 import type { Replayable } from '../types/replay-types.js';
-import type { BlockRequest, SeatMap } from '../types/seat-types.js';
-import type {
-  BuyRequest,
-  ExternalOption,
-  HoldRequest,
-  LostOrder,
-  NewRunPlan,
-  Order,
-  RunDetail,
-  RunKey,
-  RunSummary,
-  SearchRequest,
-  SearchResult,
-  Settlement,
-  Trip,
-} from '../types/ticket-types.js';
+import type { BlockRequest } from '../types/seat-types.js';
+import type { LostOrder, NewRunPlan, Order, RunKey } from '../types/ticket-types.js';
 import { previewFrom, saleTimesToWire, sinceToWire } from './amendment-results.js';
 import { delaysToWire } from './delay-results.js';
 import { enterLostOrder } from './lost-orders.js';
-import { type OrderCommands, requireOrderAddress } from './order-commands.js';
-import { presentOrderFrom } from './order-results.js';
 import { PlanStations } from './plan-stations.js';
-import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
 import { sampleJourneys } from './sample-journeys.js';
-import type { Search } from './search.js';
-import { seatMapFrom, setBlockFrom } from './seat-results.js';
-import {
-  amendFrom,
-  cancellationFrom,
-  lineFrom,
-  orderFrom,
-  publishFrom,
-  runDetailFrom,
-  runSummaryFrom,
-} from './ticket-results.js';
+import { setBlockFrom } from './seat-results.js';
+import { amendFrom, cancellationFrom, lineFrom, publishFrom } from './ticket-results.js';
+import { TicketSales } from './ticket-sales.js';
 
 /** A registration waits for new groups to be created and to elect their leaders. */
 const REGISTRATION_TIMEOUT_MS = 30_000;
 
-export class Tickets {
+export class Tickets extends TicketSales {
   readonly #planStations = new PlanStations(this);
-
-  /** @internal */
-  constructor(
-    private readonly context: ClientContext,
-    private readonly placement: Placement,
-    private readonly commands: Commands,
-    private readonly reads: Reads,
-    private readonly searcher: Search,
-    private readonly orders: OrderCommands,
-    private readonly feeds: Feeds,
-  ) {}
-
-  /**
-   * Finds the trains between two stations on a date, on every line that serves both stations. A stale search that finds trains
-   * may miss a line that another client has registered within the last 5 s.
-   * @throws RailkvError STATION_NOT_FOUND, or the first line's error if no line responded.
-   */
-  search(request: SearchRequest): Promise<SearchResult> {
-    return this.searcher.run(request);
-  }
-
-  /**
-   * Buys seats without a hold, and returns the order in the state `sold`.
-   * @throws RailkvError SOLD_OUT, SEAT_TAKEN, SEAT_NOT_FOUND, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
-   *   CLASS_NOT_FOUND, STATION_NOT_FOUND, STATION_MISMATCH, FROM_NOT_BEFORE_TO or PASSENGER_HOLDS_TRAIN,
-   *   or PAYMENT_REQUIRED on a line with fares unless `noPrice` is set.
-   *   With `external`, also PERMISSION_DENIED.
-   */
-  buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption & ExternalOption): Promise<Order> {
-    return this.orders.purchase(request, 0);
-  }
-
-  /**
-   * Reserves seats for `holdMs` milliseconds. Call `confirm` to buy them or `cancel` to release them. A repeated call returns the order as it
-   * is now, so check its `state` before you take a payment.
-   * @throws RailkvError with the same reasons as `buy`.
-   */
-  async hold(
-    request: HoldRequest & CommandOptions & BuyerOption & NoPriceOption & ExternalOption,
-  ): Promise<Order> {
-    if (!(request.holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
-    return this.orders.purchase(request, request.holdMs);
-  }
-
-  /**
-   * Turns a hold into sold tickets. A repeated call returns the order as it is now, which may have been refunded since. An error that is
-   * due to the state of the order or its run has the order as `error.order`.
-   * @param reference The order's reference.
-   * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, HOLD_EXPIRED, DEPARTED, NOT_A_HOLD if another request has sold the order,
-   *   ALREADY_REFUNDED, ALREADY_CANCELLED (also if the railway has cancelled the train), PAYMENT_REQUIRED for an order with a price, and on a line
-   *   with fares unless `noPrice` is set, or SALE_CLOSED while the train is suspended, or a restore or a recovery stops the sale. With `external`,
-   *   also PERMISSION_DENIED.
-   */
-  confirm(
-    reference: string,
-    options: CommandOptions & BuyerOption & NoPriceOption & ExternalOption = {},
-  ): Promise<Order> {
-    return this.orders.confirm(reference, options);
-  }
-
-  /**
-   * Lets a hold end `holdMs` milliseconds from now, and never shortens it. A hold can be extended to 24 hours from its start, and until its
-   * train departs. Only the roles `seller`, `operator` and `service` and trusted agencies may call it. A `requestId` is optional, and must be new for each extension.
-   * @throws RailkvError HOLD_LIMIT beyond those limits or for an order with a price, ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, HOLD_EXPIRED,
-   *   NOT_A_HOLD, ALREADY_CANCELLED, ALREADY_REFUNDED, DEPARTED, SALE_CLOSED, NOT_YET_ON_SALE or PERMISSION_DENIED.
-   */
-  async extendHold(
-    reference: string,
-    options: CommandOptions & BuyerOption & { readonly holdMs: number },
-  ): Promise<Order> {
-    checkObject(options, 'the options of tickets.extendHold', 'an object, such as { holdMs: 600_000 }');
-    const holdMs = checkInteger(options.holdMs, 'holdMs');
-    if (holdMs < 1 || holdMs > HOLD_MS_MAX)
-      throw invalidArgument('holdMs', `holdMs is ${holdMs}: pass from 1 to ${HOLD_MS_MAX} (24 hours)`);
-    return await this.orders.change(reference, (order) => ({ extendHold: { order, holdMs } }), options);
-  }
 
   /**
    * Enters an order that a restore or a recovery has lost, from the railway's own records, and returns it in the state `sold`. It works
@@ -170,217 +51,6 @@ export class Tickets {
    */
   enterLost(lost: LostOrder & CallOptions & BuyerOption): Promise<Order> {
     return enterLostOrder(this, this.orders, lost, this.context.readDeadline(lost).remainingMs);
-  }
-
-  /**
-   * Cancels a hold and releases its seats.
-   * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED or LINKED_ORDER.
-   */
-  cancel(reference: string, options: CommandOptions & BuyerOption = {}): Promise<Order> {
-    return this.orders.change(reference, (order) => ({ cancel: { order } }), options);
-  }
-
-  /**
-   * Cancels sold tickets and releases their seats. The result's `refunded` names the tickets that this request refunded, also in a replay.
-   * @param options.passengers The ids of the passengers whose tickets are cancelled. Defaults to all. An empty list is rejected.
-   * @throws RailkvError ORDER_NOT_FOUND, RUN_NOT_FOUND, RUN_RETIRED, NOT_SOLD, ALREADY_REFUNDED, ALREADY_CHECKED, DEPARTED or QUOTE_REQUIRED.
-   */
-  async refund(
-    reference: string,
-    options: CommandOptions & BuyerOption & { readonly passengers?: readonly string[] } = {},
-  ): Promise<Order> {
-    const passengerIds = selectedPassengers(options);
-    return await this.orders.change(reference, (order) => ({ refund: { order, passengerIds } }), options);
-  }
-
-  /**
-   * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
-   * run.
-   * @param reference The error's `metadata.reference`. It is the run and the request id, as `line/train/date/id`, so for a purchase it
-   *   is the order reference. An id of your own can be settled for 24 hours.
-   * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired, and no order has it. Read the order in that case. A
-   *   purchase can be settled for almost a day.
-   */
-  async settle(reference: string, options: CallOptions & BuyerOption = {}): Promise<Settlement> {
-    const { run, orderId } = requireOrderAddress(reference);
-    const answer = await this.commands.settle(runSubject(run), orderId, options);
-    const { refusal } = answer;
-    if (refusal?.reason === 'ABANDONED') return { outcome: 'never' };
-    if (refusal?.reason === 'REQUEST_EXPIRED') throw expiredError(reference);
-    const found = {
-      ...((answer.present ?? answer.order) && { order: presentOrderFrom(answer) }),
-      ...replayOf(answer),
-    };
-    if (refusal) return { outcome: 'refused', reason: refusal.reason, message: refusal.message, ...found };
-    return { outcome: 'done', ...found };
-  }
-
-  /**
-   * Reads an order by its reference. By default the result includes every acknowledged change, and the call fails without a quorum.
-   * @throws RailkvError ORDER_NOT_FOUND.
-   */
-  async order(reference: string, options: ReadCallOptions & BuyerOption = {}): Promise<Order> {
-    const { run, orderId } = requireOrderAddress(reference);
-    const key = runKey(run.line, run.train, run.date);
-    const deadline = this.context.readDeadline(options);
-    const { response } = await readLatest(options.read, (level) =>
-      this.reads.at(key, level, deadline, TICKETS.getOrder, ({ routed, read }) => ({
-        routed: { ...routed, buyer: options.buyer ?? '' },
-        read,
-        order: { run, orderId },
-      })),
-    );
-    return orderFrom(response.order);
-  }
-
-  /**
-   * Reads a run's stops, coaches and seat inventory.
-   * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
-   */
-  async run(run: RunKey, options: ReadCallOptions = {}): Promise<RunDetail> {
-    return runDetailFrom(await this.#getRun(run, null, options));
-  }
-
-  /**
-   * Reads the coaches of a train, with the seats that are free for a journey. A purchase that names one of them can still fail with
-   * SEAT_TAKEN, because the map reserves nothing.
-   * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
-   */
-  async seats(trip: Trip, options: ReadCallOptions = {}): Promise<SeatMap> {
-    const { run, from, to } = trip;
-    const response = await this.#getRun(run, { fromStop: from.stop, toStop: to.stop }, options);
-    // The run may have gained stops since the offer was made.
-    const [fromStop, toStop] = presentStops(runDetailFrom(response), from, to);
-    const hasMoved = fromStop !== from.stop || toStop !== to.stop;
-    return seatMapFrom(hasMoved ? await this.#getRun(run, { fromStop, toStop }, options) : response);
-  }
-
-  async #getRun(
-    run: RunKey,
-    seatMap: pb.SeatMapRequest | null,
-    options: ReadCallOptions,
-  ): Promise<pb.GetRunResponse> {
-    const { line, train, date } = run;
-    const deadline = this.context.readDeadline(options);
-    const { response } = await this.reads.at(
-      runKey(line, train, date),
-      options.read ?? 'session',
-      deadline,
-      TICKETS.getRun,
-      (read) => ({ ...read, run: { line, train, date }, seatMap }),
-    );
-    return response;
-  }
-
-  /**
-   * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each
-   * page.
-   * @param options.date Lists only the runs with this date of origin.
-   * @param options.nearDate Lists only the runs that have this date of origin, or travel while it is this date in any time zone.
-   * @param options.cancelled Lists only the cancelled runs.
-   * @param options.lastDates Lists only this many last dates of each of the line's groups.
-   * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
-   * @throws RailkvError LINE_NOT_FOUND.
-   */
-  async *runs(
-    line: string,
-    options: ReadCallOptions & {
-      readonly date?: string;
-      readonly suspended?: boolean;
-      readonly cancelled?: boolean;
-      readonly lastDates?: number;
-      readonly nearDate?: string;
-      /**
-       * Sets `empty` in the runs that have no orders. It has their stops and seats only with `describe`.
-       * @internal
-       */
-      readonly empty?: 'mark' | 'describe';
-    } = {},
-  ): AsyncIterable<RunSummary> {
-    const end = prefixEnd(lineKey(line));
-    let at = lineKey(line);
-    let after = { train: '', date: '' };
-    for (;;) {
-      const { response, route } = await this.reads.at(
-        at,
-        options.read ?? 'stale',
-        this.context.readDeadline(options),
-        TICKETS.listRuns,
-        (read) => ({
-          ...read,
-          line,
-          date: options.date ?? '',
-          onlySuspended: options.suspended ?? false,
-          onlyCancelled: options.cancelled ?? false,
-          lastDates: options.lastDates ?? 0,
-          nearDate: options.nearDate ?? '',
-          markEmpty: options.empty === 'mark',
-          describeEmpty: options.empty === 'describe',
-          afterTrain: after.train,
-          afterDate: after.date,
-        }),
-      );
-      const page = response.runs.map(runSummaryFrom);
-      yield* page;
-      const last = page.at(-1)?.run;
-      if (response.more && last !== undefined) {
-        after = { train: last.train, date: last.date };
-        at = runKey(line, last.train, last.date);
-        continue;
-      }
-      if (route.range.end.length === 0 || compareKeys(route.range.end, end) >= 0) return;
-      at = route.range.end;
-    }
-  }
-
-  /**
-   * Follows the runs whose plan, sale, seats or orders change. Without a cursor, it begins with all runs. Read a run's state with `run`.
-   * @throws RailkvError CURSOR_EXPIRED or LINE_NOT_FOUND.
-   */
-  changes(options: LineFeedOptions = {}): AsyncIterable<ChangeBatch<RunChange>> {
-    return this.feeds.ofLines('runs', options, ({ runs }) =>
-      runs.map(({ run, revision }) => ({
-        run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
-        revision,
-      })),
-    );
-  }
-
-  /** Lists all lines, sorted by their id (`line`). */
-  async lines(options: CallOptions = {}): Promise<readonly Line[]> {
-    const deadline = this.context.readDeadline(options);
-    const response = await this.placement.read(PLACEMENT.listLines, {}, deadline);
-    return response.lines.map(lineFrom);
-  }
-
-  /**
-   * Looks up stations by code or name, and returns the lines that serve each.
-   * @param options.wider Also accepts a city, pinyin, or a part of a name, as in `search`.
-   * @param options.transfers Also returns `Station.transfers`.
-   */
-  stations(
-    asked: readonly string[],
-    options: ReadCallOptions & { readonly wider?: boolean; readonly transfers?: boolean } = {},
-  ): Promise<readonly StationLines[]> {
-    return this.searcher.stations(
-      asked,
-      this.context.readDeadline(options),
-      options.read,
-      options.wider,
-      options.transfers,
-    );
-  }
-
-  /**
-   * Suggests stations while a user types: those with a name or code that begins with the text, or else those with a similar name. An
-   * exact match comes first, then stations with more lines. `stationName` chooses the name to show.
-   * @param options.limit The number of suggestions, from 1 to 50. Defaults to 10.
-   */
-  async suggestStations(
-    text: string,
-    options: CallOptions & { readonly limit?: number } = {},
-  ): Promise<readonly Station[]> {
-    return await this.searcher.suggest(text, options.limit ?? 10, this.context.readDeadline(options));
   }
 
   /**

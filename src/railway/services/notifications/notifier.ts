@@ -6,12 +6,8 @@
  * e-mail.
  */
 
-import type {
-  LedgerApi,
-  NotificationResult,
-  OutboxTask,
-  Subscription,
-} from '../../../client/ledger/ledger-api.js';
+import type { LedgerApi } from '../../../client/api.js';
+import type { NotificationResult, OutboxTask, Subscription } from '../../../client/ledger/ledger-api.js';
 import type { Env } from '../../../env/env.js';
 import { sleep } from '../../../env/sleep.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';

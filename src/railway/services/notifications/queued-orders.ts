@@ -8,9 +8,9 @@
  */
 
 import { z } from 'zod';
+import type { LedgerApi } from '../../../client/api.js';
 import type { Order, RailkvClient } from '../../../client/index.js';
 import type {
-  LedgerApi,
   NotificationResult,
   OutboxTask,
   SubscribeOptions,

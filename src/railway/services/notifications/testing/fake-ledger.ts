@@ -1,8 +1,8 @@
 /** A fake store for notification tests. It holds orders with pending messages, and dispatches them as the nodes do. */
 
+import type { LedgerApi } from '../../../../client/api.js';
 import type { Order, OrderChange } from '../../../../client/index.js';
 import type {
-  LedgerApi,
   NotificationResult,
   OutboxTask,
   SubscribeOptions,
