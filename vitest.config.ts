@@ -42,7 +42,7 @@ const CAMPAIGN = {
 const endingAfter = (ms: number) => ({ testTimeout: ms, hookTimeout: ms });
 
 const shared = {
-  setupFiles: ['test/fixed-seed.ts', 'test/check-reasons.ts'],
+  setupFiles: ['test/fixed-seed.ts', 'test/check-reasons.ts', 'test/shut-down-clusters.ts'],
   env: { RAILKV_SHUTDOWN_DELAY: '0s' },
   // Loading the product again for each file would take longer than the tests of most files. No test replaces a module.
   isolate: false,

@@ -1,10 +1,10 @@
 /** Runs the comparison in its shortest form. Speed is not asserted. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../src/env/testing/temporary-folder.js';
 import { projectRoot } from '../test/cluster/project-root.js';
 import { lacks, lacksProgram } from '../test/prerequisites.js';
 import { postgresql } from './peers/postgres.js';
@@ -25,12 +25,11 @@ describe.skipIf(lacksPeers)('railkv beside PostgreSQL', () => {
   let directory: string;
   let figures: Figures;
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'railkv-peers-test-'));
+    directory = temporaryFolder();
     const works = 'trains,search,stale,sdk-queries,paid-256,paid-sold-out';
     const flags = `--works ${works} --systems PostgreSQL --turns 1 --warm 0`.split(' ');
     figures = await compare(...flags, '--page', join(directory, 'page.html'));
   });
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   /** Returns the measurement of each system, railkv first. Each must have got responses. */
   function turnsOf(name: string) {

@@ -1,9 +1,9 @@
 /** Checks which scripts the built CLI loads, because loading them is most of the time that a short command takes. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { temporaryFolder } from '../src/env/testing/temporary-folder.js';
 import { projectRoot } from './cluster/project-root.js';
 
 const LIST_SCRIPTS = `process.on('exit', () => {
@@ -16,8 +16,7 @@ const LIST_SCRIPTS = `process.on('exit', () => {
 });`;
 
 function scriptsOf(...args: string[]): string[] {
-  const cwd = mkdtempSync(join(tmpdir(), 'railkv-cli-start-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'list.cjs'), LIST_SCRIPTS);
   const main = join(projectRoot, 'dist/src/cli/main.js');
   expect(spawnSync(process.execPath, ['-r', './list.cjs', main, ...args], { cwd }).status).toBe(0);

@@ -1,9 +1,9 @@
 /** Runs the entry point of the container image with a stand-in for `railkv` that prints its arguments, and names trials. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../src/env/testing/temporary-folder.js';
 
 const CONTAINERFILE = readFileSync(new URL('../deploy/Containerfile', import.meta.url), 'utf8');
 const instruction = (name: string): string[] =>
@@ -13,8 +13,7 @@ it.each([
   [[], 'serve|--config|/etc/railkv/cluster.yaml|--node|n2|'],
   [['services', '--fares', 'my fares'], 'services|--fares|my fares|'],
 ])('the image, given NODE=n2 and the arguments %j, runs %s', (args, expected) => {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-image-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   writeFileSync(join(folder, 'railkv'), `#!/bin/sh\nprintf '%s|' "$@"\n`, { mode: 0o755 });
   const [program = '', ...rest] = [
     ...instruction('ENTRYPOINT'),
@@ -27,7 +26,7 @@ it('gives the trials of two checkouts with one folder name different project nam
   const nameIn = (checkout: string): string =>
     execFileSync('sh', [join(checkout, 'deploy/trial/name.sh')], { encoding: 'utf8' }).trim();
   const [one = '', other = '', old = ''] = ['N3=n5', '', 'COMPOSE_PROJECT_NAME=railkv\n'].map((settings) => {
-    const checkout = join(mkdtempSync(join(tmpdir(), 'railkv-checkout-')), 'railkv');
+    const checkout = join(temporaryFolder(), 'railkv');
     cpSync(new URL('../deploy/trial', import.meta.url), join(checkout, 'deploy/trial'), { recursive: true });
     if (settings !== '') writeFileSync(join(checkout, '.env'), settings);
     return checkout;

@@ -1,7 +1,7 @@
 /** Reads every page, e-mail and CLI table about a booking in which ANNA is refunded, BENN changes trains and CARL travels. */
 
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { beforeAll, expect, it, vi } from 'vitest';
 import type { Order } from '../src/client/index.js';
 import { orderIdOf } from '../src/railway/sales/ids.js';
 import { readTemplates } from '../src/railway/services/main/template-files.js';
@@ -67,7 +67,6 @@ beforeAll(async () => {
   await staff.press('Record a check: •••• CARL');
   await sim.sleep(5_000);
 });
-afterAll(() => sim.cluster.shutDown());
 
 it('heads the page after a refund with that refund, and states only its amount', () => {
   expect(afterRefund).toMatch(

@@ -2,13 +2,13 @@
 
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { exemptLoopbackFromProxy } from '../src/cli/loopback-proxy.js';
+import { temporaryFolder } from '../src/env/testing/temporary-folder.js';
 import { requireLocalOnMacos } from '../src/ops/local-cluster/platform.js';
 import { freePorts, mainOf } from './cluster/node-processes.js';
 import { projectRoot } from './cluster/project-root.js';
@@ -17,7 +17,7 @@ const run = promisify(execFile);
 
 /** Returns a folder with the file of one node that does not run, and the port of its metrics. */
 async function clusterFolder() {
-  const cwd = mkdtempSync(join(tmpdir(), 'railkv-portability-'));
+  const cwd = temporaryFolder();
   const ports = await freePorts(3);
   const [http, peer, client] = ports.map((port) => `127.0.0.1:${port}`);
   const file = {

@@ -1,7 +1,7 @@
 /** Checks that every page and e-mail of a purchase isolates names that are written from right to left, and that data stays bare. */
 
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { readTemplates } from '../src/railway/services/main/template-files.js';
 import { mailContent } from '../src/railway/services/notifications/mail-content.js';
 import { MESSAGE_KINDS, messagesOf } from '../src/railway/services/notifications/message.js';
@@ -25,7 +25,6 @@ function expectIsolated(markup: string): void {
 
 it('isolates Hebrew names in the shop, the staff site and e-mails, but not in forms and links', async () => {
   const sim = await simGateway();
-  onTestFinished(() => sim.cluster.shutDown());
   const { gateway } = sim;
   const run = { ...runOf('G1'), train: 'ח1', date: '2026-12-03' };
   const command = { ...publish(sim.cluster.time.nowMs, run), requestId: 'hebrew' };

@@ -1,5 +1,5 @@
 /** Tests how commands select a train, a date and a station, on a simulated cluster. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { Cluster } from '../../test/sim/cluster.js';
 import { runOn } from '../../test/sim/site/cli.js';
 import { connect } from '../../test/sim/split-world.js';
@@ -41,7 +41,6 @@ beforeEach(async () => {
       );
     }
 });
-afterEach(() => cluster.shutDown());
 
 const railkv = (line: string) => runOn(cluster, line);
 const advised = (text: string): string => /^ +(--train .*?) {2}\(/m.exec(text)?.[1] ?? '';

@@ -1,10 +1,10 @@
 /** One suite for every kind of backup target. */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inParallel } from '../../src/env/in-parallel.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { BackupStore, clustersAt, numbered } from '../../src/ops/backup/continuous/backup-store.js';
 import { DirectoryTarget } from '../../src/ops/backup/continuous/directory-target.js';
 import { parseKeys } from '../../src/ops/backup/continuous/encryption.js';
@@ -18,7 +18,7 @@ import { lacksS3, type S3Server, startS3 } from './s3-server.js';
 let directory: string;
 let s3: S3Server | undefined;
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-targets-'));
+  directory = temporaryFolder();
 });
 afterAll(async () => {
   await s3?.server.end();

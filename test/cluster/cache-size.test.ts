@@ -1,13 +1,12 @@
 /** The cache size as a real process chooses it from its heap limit. */
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { railkv } from './faults/command-line.js';
 import { NodeProcesses } from './node-processes.js';
 
 const environment = { NODE_OPTIONS: '--max-old-space-size=256' };
-const directory = mkdtempSync(join(tmpdir(), 'railkv-cache-size-'));
+const directory = temporaryFolder();
 let cluster: NodeProcesses;
 
 beforeAll(async () => {

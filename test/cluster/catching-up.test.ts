@@ -1,10 +1,8 @@
 /** A node on a small file system catches up on more entries than it has space for. It needs root to mount the file system. */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { lacks } from '../prerequisites.js';
 import { Cluster } from '../rig/cluster/cluster.js';
 import { until } from '../until.js';
@@ -45,7 +43,7 @@ it('ends no node that catches up on a small disk', async (context) => {
   let disk = '';
   let problem: string | undefined;
   const cluster = await Cluster.start({
-    directory: mkdtempSync(join(tmpdir(), 'railkv-catching-up-')),
+    directory: temporaryFolder(),
     beforeInit(directoryOf) {
       disk = directoryOf('n3');
       problem = mountSmallDisk(disk, DISK_MIB);

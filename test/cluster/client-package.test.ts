@@ -1,10 +1,10 @@
 /** Packs railkv-client and railkv, installs them outside the checkout, and uses them as different kinds of project would. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { startCluster, type TestCluster } from 'railkv/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { watch } from './faults/command-line.js';
 import { install, pack } from './npm.js';
 import { projectRoot } from './project-root.js';
@@ -42,7 +42,7 @@ const exercise = (): string => `(async () => {
 const EXPECTED = 'ok number true';
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-packages-'));
+  folder = temporaryFolder();
   clientFile = await pack(join(projectRoot, 'dist/src/railkv-client'), folder);
   app = join(folder, 'app');
   await install(app, clientFile, await pack(projectRoot, folder, '--ignore-scripts'), ...TOOLS);

@@ -3,11 +3,9 @@
  * docs/operations.md. It needs root to mount the file systems, or `unshare -rm npx vitest run ...`.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { RailkvError } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { lacks } from '../prerequisites.js';
 import { auditOrders } from '../rig/checks/orders.js';
 import { ALL_SERVICES, Cluster } from '../rig/cluster/cluster.js';
@@ -105,7 +103,7 @@ it('ends no node when all disks fill up during paid sales, and sells again after
   tags: ['campaign'],
   timeout: 600_000,
 }, async (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-full-'));
+  const directory = temporaryFolder();
   const mounted: string[] = [];
   let cluster: Cluster | undefined;
   let problem: string | undefined;

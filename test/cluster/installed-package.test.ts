@@ -1,8 +1,8 @@
 /** Installs railkv from its git address into an empty folder, as a user would, and starts a cluster with one command. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { type Watched, watch } from './faults/command-line.js';
 import { freePorts } from './node-processes.js';
 import { install } from './npm.js';
@@ -12,7 +12,7 @@ let folder: string;
 let running: Watched | undefined;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-installed-'));
+  folder = temporaryFolder();
 });
 afterEach(async () => {
   if (running?.isOver === false) process.kill(-(running.child.pid ?? 0), 'SIGKILL');

@@ -1,10 +1,10 @@
 /** Takes one run through its life on real processes: seats and blocks, a realtime feed, the reports, and the archive 40 days later. */
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import bindings from 'gtfs-realtime-bindings';
 import { expect, it, onTestFinished } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { addDays, DAY_MS } from '../../src/rules/dates.js';
 import { dateIn } from '../../src/text/time-zones.js';
 import { until } from '../until.js';
@@ -30,7 +30,7 @@ function realtimeFeed(): Uint8Array {
 }
 
 it('sells a chosen seat, follows a delay, and finds the order in the archive', async () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'railkv-life-cycle-'));
+  const cwd = temporaryFolder();
   const [peer, client, http, orders, webhooks, realtime] = (await freePorts(6)).map(
     (port) => `127.0.0.1:${port}`,
   );

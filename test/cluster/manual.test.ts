@@ -1,8 +1,8 @@
 /** Runs the snippets of the README, the tutorial and two guides against a real cluster, from a packed and installed package. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { codeBlocks, readPage } from '../markdown.js';
 import { ManualReader } from './manual-reader.js';
 import { freePorts } from './node-processes.js';
@@ -16,7 +16,7 @@ let folder: string;
 let reader: ManualReader;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-manual-'));
+  folder = temporaryFolder();
   const tarball = await pack(projectRoot, folder);
   expect(readPage('docs/client.md')).toContain(`npm install /path/to/${basename(tarball)}`);
   await install(folder, tarball);

@@ -1,9 +1,9 @@
 /** Follows the manual's procedures for machines that return with new addresses, or at their old addresses with a new disk. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { connect, type RailkvClient } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { until } from '../until.js';
 import { railkv, type Said } from './faults/command-line.js';
 import { initInProcess, railkvInProcess } from './faults/in-process.js';
@@ -14,7 +14,7 @@ let cluster: NodeProcesses;
 let client: RailkvClient | undefined;
 
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-moved-'));
+  directory = temporaryFolder();
   cluster = await NodeProcesses.start({ directory, made: initInProcess });
 });
 afterEach(async () => {

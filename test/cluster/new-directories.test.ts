@@ -1,16 +1,16 @@
 /** Tests that newly created directories survive a power cut. A name is durable only once its parent directory has been synced. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { buildRecorder, isDirectorySynced } from './power-cut/power-cut.js';
 import { projectRoot } from './project-root.js';
 
 let directory: string;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-new-directories-'));
+  directory = temporaryFolder();
 });
 
 it('init syncs every directory on the path to the files that it wrote', () => {

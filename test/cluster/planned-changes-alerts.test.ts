@@ -1,8 +1,8 @@
 /** A real Prometheus with the shipped rules watches a cluster with services and a gateway, while its processes restart and a node joins. */
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { eventually } from '../eventually.js';
 import { lacksProgram } from '../prerequisites.js';
 import { ALL_SERVICES, Cluster } from '../rig/cluster/cluster.js';
@@ -61,7 +61,7 @@ async function startPrometheus(directory: string) {
 
 describe.skipIf(lacksProgram('prometheus --version'))('a real Prometheus', () => {
   it('raises no critical alert for a rolling restart and a joining node, but does for a lost quorum', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'railkv-alerts-'));
+    const directory = temporaryFolder();
     const cluster = await Cluster.start({ directory, days: 2, services: [ALL_SERVICES] });
     onTestFinished(() => cluster.end());
     const { nodes, services, processes: railway } = cluster;

@@ -3,18 +3,18 @@
  * creates the certificates.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SMTPServer } from 'smtp-server';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import type { Receivers } from '../rig/cluster/send-messages.js';
 import { RAILKV, watch } from './faults/command-line.js';
 import { projectRoot } from './project-root.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'railkv-private-'));
+const folder = temporaryFolder();
 const ends: (() => void)[] = [];
 /** Whether each mail and each webhook came encrypted. */
 const secure: boolean[] = [];

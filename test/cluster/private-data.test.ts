@@ -5,16 +5,15 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { PassengerKey } from '../../src/rules/orders/passenger-document.js';
 import { newKeyRecord, PASSENGER_KEY } from '../../src/rules/orders/passenger-key-record.js';
 import { eventually } from '../eventually.js';
@@ -25,7 +24,7 @@ const TRAIN = ['--train', 'G105', '--date', '+2d'];
 const BUY = ['buy', ...TRAIN, '--from', 'Beijing South', '--to', 'Shanghai Hongqiao', '--class', 'second'];
 
 async function site(more = '') {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-private-'));
+  const folder = temporaryFolder();
   const at = (path: string): string => join(folder, path);
   const [peer, client, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const nodes = JSON.stringify([{ id: 'n1', peer, client, http }]);

@@ -2,11 +2,11 @@
  * Tests the sandbox bank as a process. It takes payments as from real buyers, is killed with kill -9, and its directory is
  * audited.
  */
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { nodeEnv } from '../../src/client/grpc/node-env.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { httpSend } from '../../src/railway/services/http/http-client.js';
 import { SandboxProvider } from '../../src/railway/services/payments/sandbox/sandbox-provider.js';
 import { termsOf } from '../../src/railway/services/payments/testing/terms.js';
@@ -16,7 +16,7 @@ let folder: string;
 let bank: Watched;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-bank-'));
+  folder = temporaryFolder();
 });
 afterEach(async () => {
   bank.child.kill('SIGKILL');

@@ -6,15 +6,14 @@ import {
   appendFileSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   renameSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { until } from '../until.js';
 import { railkv, type Said, type Watched } from './faults/command-line.js';
 import { railkvInProcess } from './faults/in-process.js';
@@ -25,7 +24,7 @@ let seed: string;
 let started: Watched | undefined;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-secure-'));
+  directory = temporaryFolder();
   const ports = await freePorts(9);
   const at = (node: number, port: number): string => `127.0.0.1:${ports[node * 3 + port]}`;
   seed = at(0, 1);

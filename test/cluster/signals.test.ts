@@ -2,10 +2,10 @@
  * Tests the signals that a terminal, a shell and a service manager send to `railkv serve`, which re-executes itself with a thread
  * pool.
  */
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { railkv, type Watched } from './faults/command-line.js';
 import { freePorts } from './node-processes.js';
 
@@ -13,7 +13,7 @@ let folder: string;
 let node: Watched;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-signals-'));
+  folder = temporaryFolder();
   const [peer, client, http] = await freePorts(3);
   writeFileSync(
     join(folder, 'cluster.yaml'),

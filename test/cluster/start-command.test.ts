@@ -1,9 +1,9 @@
 /** `railkv start` as a new user meets it: in a folder of its own, from the first screen to the second start. */
-import { existsSync, mkdtempSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { railkv, type Said, type Watched } from './faults/command-line.js';
 import { freePorts } from './node-processes.js';
 
@@ -12,7 +12,7 @@ let ports: readonly number[];
 const started: Watched[] = [];
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-start-'));
+  directory = temporaryFolder();
   ports = await freePorts(9);
   const node = (at: number): string =>
     `  - { id: n${at + 1}, peer: 127.0.0.1:${ports[at * 3]}, client: 127.0.0.1:${ports[at * 3 + 1]}, http: 127.0.0.1:${ports[at * 3 + 2]} }`;

@@ -1,11 +1,11 @@
 /** `railkv/testing` starts a cluster in one call, and leaves nothing behind. */
-import { existsSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { startCluster, type TestCluster, type TestClusterOptions } from 'railkv/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { isFree } from '../../src/ops/local-cluster/ports.js';
 import { until } from '../until.js';
 import { watch } from './faults/command-line.js';
@@ -86,7 +86,7 @@ it('keeps its own time when node:test fakes the timers of a CommonJS test', asyn
 });
 
 it('accepts a cluster that became ready while this process was blocked beyond the timeout', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-blocked-'));
+  const folder = temporaryFolder();
   const marker = join(folder, 'reported');
   const report = `import { writeFileSync } from 'node:fs';
     process.send(['127.0.0.1:1']);

@@ -1,15 +1,14 @@
 /** The warm-up of a real node with default settings. */
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { publishScratchRuns } from '../../src/ops/launch/warm-up/scratch-trains.js';
 import { NodeProcesses } from './node-processes.js';
 import { START_MS_MAX } from './server-process.js';
 
 it('railkv serve loads only the schemas of railway/, even when it rehearses paid orders', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-warm-up-'));
+  const directory = temporaryFolder();
   const environment: Record<string, string> = {};
   const cluster = await NodeProcesses.create({ directory, nodes: 1, environment });
   onTestFinished(async () => {

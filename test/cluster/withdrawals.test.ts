@@ -1,9 +1,9 @@
 /** A withdrawal on real processes, of which each has its own folder of certificates, as on separate machines. */
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { until } from '../until.js';
 import { railkvInProcess } from './faults/in-process.js';
 import { freePorts, mainOf } from './node-processes.js';
@@ -15,7 +15,7 @@ const stop = (...names: string[]) => Promise.all(names.map(async (name) => runni
 afterEach(() => stop(...running.keys()));
 
 it('lasts at nodes, services and gateways through lost files, restarts and a restore, until it is lifted', async () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'railkv-withdrawals-'));
+  const cwd = temporaryFolder();
   const at = (path: string): string => join(cwd, path);
   const ports = await freePorts(14);
   const address = (n: number): string => `127.0.0.1:${ports[n]}`;

@@ -2,10 +2,10 @@
  * Tests that a node refuses a directory or cluster file that is not its own, before it contacts any peer. No node is left
  * running.
  */
-import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { IDENTITY_FILE } from '../../src/store/directory/identity.js';
 import { LevelDisk } from '../../src/store/level/level-disk.js';
 import { SlotFile } from '../../src/store/log/slot-file.js';
@@ -13,7 +13,7 @@ import { railkv, type Said } from './faults/command-line.js';
 import { initInProcess } from './faults/in-process.js';
 import { NodeProcesses } from './node-processes.js';
 
-const parent = mkdtempSync(join(tmpdir(), 'railkv-wrong-'));
+const parent = temporaryFolder();
 const make = (name: string): Promise<NodeProcesses> =>
   NodeProcesses.create({ directory: join(parent, name), made: initInProcess });
 let cluster: NodeProcesses;

@@ -1,6 +1,6 @@
 /** Tests the stop of sales after a recovery that has lost sales: what `status` reports, and how an operator ends it. */
 
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { endLosses, surveyLosses } from '../../src/client/admin/possible-losses.js';
 import type { RailkvClient, ReconcileOptions } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
@@ -24,7 +24,6 @@ const STOPPED = { reason: 'SALE_CLOSED', metadata: { cause: 'recovery' } };
 /** Recovers a cluster from a node that has the hold `kept`. It lacks the paid order `lost`, and the hold `open` with its payment. */
 async function recovered() {
   const { cluster, group } = await trainOnSale({}, 5, [runOf('G1'), runOf('G5')]);
-  onTestFinished(() => cluster.shutDown());
   const operator = await connect(cluster, 'operator');
   await cluster.finish(
     operator.operations.setSettings({ sales: salesToWire('paid'), trustedAgencies: { names: ['north'] } }),
@@ -122,7 +121,6 @@ it.each([
   ['waits only for an operator if no line has fares', [], 'resume-sales'],
 ])('in the sales mode notify, a recovery without running services %s', async (_, withFares, action) => {
   const { cluster } = await trainOnSale();
-  onTestFinished(() => cluster.shutDown());
   const operator = await connect(cluster, 'operator');
   await cluster.finish(operator.operations.setSettings({ sales: salesToWire('notify') }));
   await cluster.finish(

@@ -1,6 +1,6 @@
 /** Tests amendments and sale times on three whole nodes, through the SDK and the order service. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { planHash, type RunDetail } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
 import { pb } from '../../src/proto/index.js';
@@ -21,7 +21,6 @@ async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await trainOnSale(options, 100));
   shop = await OrderServices.start(cluster);
 }
-afterEach(() => cluster.shutDown());
 
 const read = (): Promise<RunDetail> => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));
 const offers = async () => (await cluster.finish(shop.railkv.tickets.search(JOURNEY))).offers;

@@ -1,10 +1,10 @@
 /** The simulated cluster, the order services and the archive folder that the tests of archiving use. */
 
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach } from 'vitest';
+import { beforeEach } from 'vitest';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import type { ArchiveWriter } from '../../src/ops/backup/archive-files.js';
 import { type ArchiveClient, archiveRuns, departedRuns } from '../../src/ops/backup/archiver.js';
 import { addDays, DAY_MS } from '../../src/rules/dates.js';
@@ -38,12 +38,8 @@ export async function start(): Promise<void> {
 /** Gives each test of the calling file a new cluster and an empty archive. */
 export function useArchiveWorld(): void {
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'railkv-archive-'));
+    folder = temporaryFolder();
     await start();
-  });
-  afterEach(() => {
-    cluster.shutDown();
-    rmSync(folder, { recursive: true });
   });
 }
 

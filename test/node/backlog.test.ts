@@ -1,7 +1,7 @@
 /**
  * Tests that a node with a large apply backlog, as after a restart, is still available when another node fails at that moment.
  */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { DEFERRED_MAX } from '../../src/server/host/replica/apply-turn.js';
 import { BACKLOG_MS_MIN } from '../../src/server/host/replica/backlog-time.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
@@ -19,7 +19,6 @@ const NEVER_LOADED: Place = { taken: new Promise(() => undefined), raisePriority
  */
 async function afterItsStart(which = 0) {
   const { cluster, group } = await trainOnSale({}, SALES);
-  onTestFinished(() => cluster.shutDown());
   const leader = await cluster.waitForLeader(group);
   const node = cluster.live().filter((each) => each !== leader)[which]!;
   node.kill();

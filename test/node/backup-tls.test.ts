@@ -1,9 +1,7 @@
 /** Tests that the points of a continuous backup record whether their cluster uses TLS. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { readContents } from '../../src/ops/backup/continuous/backup-contents.js';
 import { snapshotOfPoint } from '../../src/ops/backup/continuous/point-snapshot.js';
 import { choosePoint } from '../../src/ops/backup/continuous/restore-point.js';
@@ -16,13 +14,9 @@ import { JOB } from '../sim/recover.js';
 import { simGateway } from '../web/sim-gateway.js';
 
 it('saves a base when the cluster begins or ceases to use TLS, so that new points record that', async () => {
-  const work = mkdtempSync(join(tmpdir(), 'railkv-backup-'));
+  const work = temporaryFolder();
   const sim = await simGateway();
   const { cluster, services } = sim;
-  onTestFinished(() => {
-    cluster.shutDown();
-    rmSync(work, { recursive: true });
-  });
   const env = processEnv(cluster);
   const client = await cluster.finish(dial(cluster, 'backup', { env, services: () => services }));
   const store = seededStore(new MemoryTarget(), 'tickets', cluster.random.fork());

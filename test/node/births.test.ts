@@ -1,6 +1,6 @@
 /** Tests replicas that a node creates because it receives a message from their group. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
@@ -13,8 +13,6 @@ import { publish, purchase } from '../sim/sample-commands.js';
 import { at, onSale, runOf } from '../sim/split-world.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const follower = (group: number): SimNode => cluster.live().find((node) => node !== cluster.leaderOf(group))!;
 

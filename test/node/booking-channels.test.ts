@@ -1,6 +1,6 @@
 /** Itineraries, ticket changes and the waitlist through the CLI and the HTTP API, with the real services on a simulated cluster. */
 
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { offerIdOf } from '../../src/railway/sales/ids.js';
 import { apiApp } from '../../src/railway/web/api/app.js';
 import type { Json } from '../../src/railway/web/api/resources.js';
@@ -15,7 +15,6 @@ beforeEach(async () => {
   sim = await simGateway();
   await sim.cluster.execute(2, publishLater(sim.cluster.time.nowMs, runOf('G5'), 7_200, 1));
 });
-afterEach(() => sim.cluster.shutDown());
 
 /** Sells out G5, and returns a function that frees its seats. */
 async function fill() {

@@ -1,6 +1,6 @@
 /** Tests the e-mails about itineraries and waitlist requests, with orders from a simulated cluster. */
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { type Order, RailkvError } from '../../src/client/index.js';
 import type { OrderSource } from '../../src/railway/sales/booking/read.js';
 import { readTemplates } from '../../src/railway/services/main/template-files.js';
@@ -19,7 +19,6 @@ let sim: SimGateway;
 beforeEach(async () => {
   sim = await simGateway();
 });
-afterEach(() => sim.cluster.shutDown());
 
 const ordersOf = async ({ reference }: Order): Promise<readonly Order[]> =>
   (await sim.gateway.railkv.orders.get(reference, ALICE)).booking!.orders;

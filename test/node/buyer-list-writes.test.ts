@@ -1,5 +1,5 @@
 /** Tests the write of a buyer's list, which leaves no request record, across a split and a restart. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { VERSIONS } from '../../src/proto/versions.js';
@@ -12,8 +12,6 @@ const LIST = 'railkv/orders/ann/0';
 
 let cluster: Cluster;
 let client: RailkvClient;
-
-afterEach(() => cluster.shutDown());
 
 async function start(versions = VERSIONS): Promise<void> {
   cluster = await Cluster.start({ seed: 1, versions });

@@ -1,5 +1,5 @@
 /** Tests the change feed on whole nodes, with the SDK as its consumer. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { plainPrefixRange } from '../../src/rules/cluster/changes.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
@@ -12,8 +12,6 @@ import { connect } from '../sim/split-world.js';
 import { AnsweredSales, lose } from './answered-sales.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 it('wakes no group while it follows 455 idle lines, and then delivers a sale', async () => {
   cluster = await Cluster.start({ seed: 1 });

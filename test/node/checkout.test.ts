@@ -1,6 +1,6 @@
 /** Tests the steps of a paid order on three whole nodes, and that an order which is passed along never overrules the store. */
 
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Queries } from '../../src/client/delivery/queries.js';
 import { RailkvError } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
@@ -23,7 +23,6 @@ beforeEach(async () => {
   other = await OrderServices.start(cluster, shop);
   await done(shop.payments.checkSalesOpen());
 });
-afterEach(() => cluster.shutDown());
 
 const done = <T>(call: Promise<T>): Promise<T> => shop.finish(call);
 const checkout = (at = shop): Promise<pb.PlacedOrder.$Properties> => done(at.place('k1', { pay: {} }));

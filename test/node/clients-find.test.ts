@@ -18,10 +18,7 @@ let client: RailkvClient;
 let group: number;
 let passengers = 0;
 
-afterEach(async () => {
-  await client.close();
-  cluster.shutDown();
-});
+afterEach(() => client.close());
 
 /** Starts three nodes, and a client that has made a purchase and so knows the nodes and the route. */
 async function start(seed: number, name: readonly string[]): Promise<void> {

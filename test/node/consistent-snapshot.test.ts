@@ -55,7 +55,6 @@ it('twenty snapshots during linked sales and splits have no orphan', async () =>
 
 it('if a node has dropped the pinned log, the exported groups are the snapshot', async () => {
   const { cluster } = await trainOnSale({});
-  onTestFinished(() => cluster.shutDown());
   const client = await connect(cluster, 'operator');
   const exportReplica = client.cluster.exportReplica.bind(client.cluster);
   vi.spyOn(client.cluster, 'exportReplica').mockImplementationOnce(async function* (...call) {

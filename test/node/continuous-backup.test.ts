@@ -1,12 +1,12 @@
 /** The backup process, its retention and the choice of a point, on a simulated cluster with a target in memory. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { silentLogger } from '../../src/env/env.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { BASE_REQUEST_KEY, retentionLockKey } from '../../src/ops/backup/backup-keys.js';
 import { periodsOf, readContents } from '../../src/ops/backup/continuous/backup-contents.js';
 import { type BackupStore, clustersAt } from '../../src/ops/backup/continuous/backup-store.js';
@@ -62,7 +62,7 @@ function start(to = store, log = silentLogger) {
 }
 
 beforeEach(async () => {
-  work = mkdtempSync(join(tmpdir(), 'railkv-backup-'));
+  work = temporaryFolder();
   sim = await simGateway();
   const { cluster, services } = sim;
   clock = new NodeClock(cluster.time);
@@ -75,8 +75,6 @@ beforeEach(async () => {
 });
 afterEach(() => {
   running.stop();
-  sim.cluster.shutDown();
-  rmSync(work, { recursive: true });
 });
 
 /** Buys a ticket, and waits for two rounds. */

@@ -1,5 +1,5 @@
 /** Tests the day on which an order counts towards its buyer's daily limit, on whole nodes. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { dayStartMs } from '../../src/rules/zone-offsets.js';
 import { OrderServices } from '../sim/order-services.js';
 import { publish, RUN } from '../sim/sample-commands.js';
@@ -9,7 +9,6 @@ const MINUTE = 60_000;
 
 it("resets the limit at the train's midnight, and counts an order on the day on which it expires", async () => {
   const { cluster, group } = await trainOnSale({}, 1);
-  onTestFinished(() => cluster.shutDown());
   const run = { ...RUN, train: 'A1' };
   const command = publish(cluster.time.nowMs, run);
   // The simulation begins at 23:00 there.

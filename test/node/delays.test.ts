@@ -1,6 +1,6 @@
 /** Tests delays, and the closing of a sale, on three whole nodes through the SDK. */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { sleep } from '../../src/env/sleep.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
@@ -17,7 +17,6 @@ beforeEach(async () => {
   ({ cluster, group } = await trainOnSale({}, 100));
   shop = await OrderServices.start(cluster);
 });
-afterEach(() => cluster.shutDown());
 
 const read = () => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));
 const offers = async () => (await cluster.finish(shop.railkv.tickets.search(JOURNEY))).offers;

@@ -2,7 +2,7 @@
  * Tests that replicas compare digests of their rows. A replica that a majority contradicts stops, and the group continues without
  * it.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { lineBucket } from '../../src/store/tickets/buckets.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -40,8 +40,6 @@ async function sell(group: number, from: number, count: number): Promise<void> {
     await cluster.run(1_100);
   }
 }
-
-afterEach(() => cluster.shutDown());
 
 describe('digests', () => {
   it('are compared while a group works, and equal ones change nothing', async () => {

@@ -3,7 +3,7 @@
  * continue.
  */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
 import { changeGroup, move } from '../sim/change-group.js';
@@ -38,8 +38,6 @@ const applied = (node: SimNode): number => node.replica(group)?.applied.index ??
 async function caughtUp(node: SimNode): Promise<void> {
   await cluster.until(() => leader() !== undefined && applied(node) >= applied(leader()), 'it is caught up');
 }
-
-afterEach(() => cluster.shutDown());
 
 describe('a disk that fills', () => {
   it('makes its node transfer all leaderships while there is still free space, and report it', async () => {

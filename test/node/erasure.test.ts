@@ -1,6 +1,6 @@
 /** Tests the erasure of a buyer on three whole nodes: the keys, the check for unsettled orders, and the Raft logs. */
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -23,7 +23,6 @@ const HOUR = 3_600_000;
 let cluster: Cluster;
 let group: number;
 let shop: OrderServices;
-afterEach(() => cluster.shutDown());
 
 async function start(versions: Versions = VERSIONS): Promise<void> {
   ({ cluster, group } = await trainOnSale({ versions }));

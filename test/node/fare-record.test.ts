@@ -1,5 +1,5 @@
 /** Tests how an order service maintains the record of which railway lines have fares, on three whole nodes. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import type { FareTable } from '../../src/railway/fares/fare-table.js';
@@ -24,7 +24,6 @@ beforeEach(async () => {
   client = await connect(cluster, 'services');
   await register('branch', 'X', 'Y');
 });
-afterEach(() => cluster.shutDown());
 
 const register = (line: string, ...codes: string[]): Promise<unknown> =>
   cluster.finish(

@@ -3,7 +3,7 @@
  * that reads, and anything else that needs the entries, do not see that delay.
  */
 
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { DEFERRED_MAX, TURN_TICKS } from '../../src/server/host/replica/apply-turn.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -21,7 +21,6 @@ const HEARD_MS = 30;
 /** Sets up a follower that has just applied a batch, and has deferred one purchase since. */
 async function inSale(options: Partial<ClusterOptions> = {}) {
   const { cluster, group } = await trainOnSale(options, 50);
-  onTestFinished(() => cluster.shutDown());
   const leader = await cluster.waitForLeader(group);
   const node = cluster.live().find((each) => each !== leader)!;
   const follower = node.replica(group)!;

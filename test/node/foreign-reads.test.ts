@@ -1,6 +1,6 @@
 /** Tests that a read of another group's key is never mistaken for corruption, however wrong its route is. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -9,8 +9,6 @@ import { OPERATOR } from '../sim/operators.js';
 import { at, connect, DATES, onSale, runOf } from '../sim/split-world.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const FOREVER = Number.POSITIVE_INFINITY;
 const CALLER = { id: 'auditor', role: 'reader' } as const;

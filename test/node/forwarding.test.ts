@@ -1,6 +1,6 @@
 /** Tests the calls of clients that are cut off from a leader and reach it through another node. */
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
 import { WorkScheduler } from '../../src/edge/admission/work-scheduler.js';
 import type { AuditLine } from '../../src/edge/identity/audit.js';
@@ -23,8 +23,6 @@ let cluster: Cluster;
 let group: number;
 let leader: SimNode;
 let follower: SimNode;
-
-afterEach(() => cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions> = {}): Promise<RailkvClient> {
   ({ cluster, group } = await onSale(options));

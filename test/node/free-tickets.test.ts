@@ -1,5 +1,5 @@
 /** Tests on whole nodes that a line with fares sells nothing for free, also after a crash and on a node without a replica of group 0. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { VERSIONS } from '../../src/proto/versions.js';
@@ -13,7 +13,6 @@ const OPERATOR = { id: 'olga', role: 'operator' } as const;
 
 let cluster: Cluster;
 let group: number;
-afterEach(() => cluster.shutDown());
 
 async function onSale(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await trainOnSale(options));

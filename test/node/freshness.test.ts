@@ -1,13 +1,11 @@
 /** Tests the age that a stale read reports. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { Message } from '../../src/raft/message.js';
 import { AGE_UNKNOWN_MS } from '../../src/server/api/reads.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 it('a replica that gets heartbeats but misses entries reports its true age', async () => {
   cluster = await Cluster.start({ seed: 1 });

@@ -1,6 +1,6 @@
 /** Tests groups whose disks run out of space. They refuse new data, finish what they have begun, and resume by themselves. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { askStatus } from '../../src/health/status.js';
 import type { Step } from '../../src/health/step.js';
 import type { pb } from '../../src/proto/index.js';
@@ -51,8 +51,6 @@ const put = (key: string, bytes = 1): Promise<string> =>
   send({ kvPut: { key, value: Buffer.alloc(bytes, 1) } }, KEYS);
 const followers = (): SimNode[] => cluster.live().filter((node) => node !== cluster.leaderOf(group));
 const lastIndex = (node: SimNode): number => node.replica(group)?.raft.lastIndex ?? 0;
-
-afterEach(() => cluster.shutDown());
 
 describe('a group whose disks are all full', () => {
   it('refuses sales without a log entry, says why, and resumes once there is space', async () => {

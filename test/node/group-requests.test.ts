@@ -1,11 +1,10 @@
 /** An administrator's requests for one group: they are recorded, survive failures, and are carried out or visibly superseded. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { trainKey } from '../../src/proto/keys.js';
 import { PINNED_MS } from '../../src/shard/intent.js';
 import { Administered } from './administered.js';
 
 let current: Administered;
-afterEach(() => current.cluster.shutDown());
 
 async function start(nodes: number, more = {}, lines = 1): Promise<Administered> {
   current = await Administered.start({ nodes, replicas: 3, withoutPlacement: nodes - 3, ...more }, lines);

@@ -1,5 +1,5 @@
 /** Tests nodes that respond but cannot work as they should. `test/sim/lasting/` combines such faults at random. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { needsAttention } from '../../src/health/problems.js';
 import { askStatus } from '../../src/health/status.js';
@@ -13,8 +13,6 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 let cluster: Cluster;
 let group: number;
 let client: RailkvClient;
-
-afterEach(() => cluster.shutDown());
 
 async function begin(ackQuorum = 2): Promise<SimNode> {
   ({ cluster, group } = await trainOnSale({ ackQuorum }));

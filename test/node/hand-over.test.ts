@@ -2,7 +2,7 @@
  * Tests that a leadership transfer begins only when the target has little left to apply, because nothing is sold until it has
  * caught up.
  */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { askChange } from '../sim/change-group.js';
 import type { SimNode } from '../sim/cluster.js';
 import { purchase } from '../sim/sample-commands.js';
@@ -31,7 +31,6 @@ it.each(Object.entries(DELAYS))(
   'a leader keeps selling while its successor has much to %s',
   async (_, delay) => {
     const { cluster, group } = await trainOnSale({}, 200);
-    onTestFinished(() => cluster.shutDown());
     const { time } = cluster;
     const leader = await cluster.waitForLeader(group);
     const next = cluster.live().find((node) => node !== leader)!;
@@ -51,7 +50,6 @@ it.each(Object.entries(DELAYS))(
 
 it('a leader quiesces only once no replica has a large apply backlog, because it could not pick a successor afterwards', async () => {
   const { cluster, group } = await trainOnSale({}, 200);
-  onTestFinished(() => cluster.shutDown());
   const { time } = cluster;
   const leader = await cluster.waitForLeader(group);
   const { raft } = leader.running.core.host.get(group)!;

@@ -1,5 +1,5 @@
 /** Tests that runs which were only published or scanned do not stay in a node's memory. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { THIS_NODE } from '../../src/server/node-api.js';
 import { Cluster } from '../sim/cluster.js';
@@ -7,7 +7,6 @@ import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
 
 it('keeps few published or scanned runs in a cache that has space for all, and still sells the first', async () => {
   const cluster = await Cluster.start({ seed: 1 });
-  onTestFinished(() => cluster.shutDown());
   const [group = 0] = await cluster.registerLines([lineEntry()]);
   const runs = Array.from({ length: 900 }, (_, at) => ({ ...RUN, train: `G${at}` }));
   for (const run of runs) {

@@ -1,6 +1,6 @@
 /** Tests snapshot transfers that the sender or a power cut interrupts. The receiver must keep the data that it had. */
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { sleep } from '../../src/env/sleep.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
@@ -18,8 +18,6 @@ const NOTHING = new Uint8Array(0);
 
 let cluster: Cluster;
 let group: number;
-
-afterEach(() => cluster.shutDown());
 
 const hosted = (node: SimNode) => node.running.core.host.get(group);
 

@@ -1,5 +1,5 @@
 /** Tests the search for journeys with changes from the nodes to the SDK, the HTTP API and the shop. */
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { type ItinerarySearchRequest, RailkvError, type RunKey } from '../../src/client/index.js';
 import { runKey } from '../../src/proto/keys.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
@@ -52,7 +52,6 @@ beforeEach(async () => {
     pairs: [...fares.pairs, { ...fares.pairs[0]!, from: 'aoh', to: 'hgh', amount: COAST_FARE }],
   };
 });
-afterEach(() => sim.cluster.shutDown());
 
 function addFares(...journeys: [from: string, to: string][]): void {
   const { fares } = sim.services;

@@ -3,7 +3,7 @@
  * again.
  */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Reason } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
@@ -13,8 +13,6 @@ import { ask } from '../sim/operators.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const start = async (seed: number, nodes = 3): Promise<void> => {
   cluster = await Cluster.start({ seed, nodes });

@@ -1,5 +1,5 @@
 /** Default reads, the delay of a watch, the TTL of a swap and the deletion of a prefix, with the real SDK on a simulated cluster. */
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runWith } from '../../src/cli/testing/fakes.js';
 import { CommandDelivery } from '../../src/client/delivery/command-delivery.js';
 import type { KvApi, KvPair, RailkvClient, ReadCallOptions, TicketsApi } from '../../src/client/index.js';
@@ -20,7 +20,6 @@ beforeEach(async () => {
   railkv = driver.client(await connect(cluster, 'app'));
   ({ kv } = railkv);
 });
-afterEach(() => cluster.shutDown());
 
 async function scan(prefix: string, options: ReadCallOptions = {}): Promise<KvPair[]> {
   return await Array.fromAsync(kv.scan({ prefix, ...options }));

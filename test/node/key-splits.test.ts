@@ -1,6 +1,6 @@
 /** Tests splitting the plain keys across several groups while they are written, read and scanned. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { KvScanOptions, RailkvClient } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
@@ -14,8 +14,6 @@ import { lose } from './answered-sales.js';
 
 let cluster: Cluster;
 let client: RailkvClient;
-
-afterEach(() => cluster.shutDown());
 
 const KEYS = [...'abcdefghijklmnopqrstuvwxyz'];
 

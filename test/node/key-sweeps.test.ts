@@ -1,6 +1,6 @@
 /** Tests that time, and not new writes, deletes the tombstones and request records of plain keys. */
 
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { spaceThresholds } from '../../src/store/space-budget.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
@@ -11,7 +11,6 @@ const [MINUTE, DAY] = [60_000, 86_400_000];
 const SCALE = 1 / 64;
 
 let cluster: Cluster;
-afterEach(() => cluster.shutDown());
 
 async function withKeys(options: Partial<ClusterOptions> = {}) {
   cluster = await Cluster.start({

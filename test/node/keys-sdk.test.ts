@@ -1,10 +1,10 @@
 /** Watches and the commands that use them, with the real SDK on a simulated cluster. */
-import { appendFileSync, mkdtempSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { runWith } from '../../src/cli/testing/fakes.js';
 import type { ChangedOrder, KvApi, KvWatchOptions, RailkvClient } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { plainKey } from '../../src/proto/keys.js';
 import type { Cluster } from '../sim/cluster.js';
 import { connect, runOf } from '../sim/split-world.js';
@@ -24,10 +24,9 @@ beforeEach(async () => {
   railkv = driver.client(await connect(cluster, 'app'));
   ({ kv } = railkv);
 });
-afterEach(() => cluster.shutDown());
 
 const split = (key: string) => railkv.cluster.changeGroup(1, { kind: 'split', key: plainKey(key) });
-const scratchFile = (): string => join(mkdtempSync(join(tmpdir(), 'railkv-keys-')), 'file');
+const scratchFile = (): string => join(temporaryFolder(), 'file');
 
 describe('a watch', () => {
   async function read(options: KvWatchOptions) {

@@ -1,12 +1,11 @@
 /** Every group ends with the ack quorum of the last command, and none falls without a command that allowed it. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { replicationOf } from '../../src/health/groups/replication.js';
 import { apply, planned } from '../sim/recover.js';
 import { Administered } from './administered.js';
 import { lose } from './answered-sales.js';
 
 let admin: Administered;
-afterEach(() => admin.cluster.shutDown());
 
 const ackQuorum = (): number | undefined => admin.meta()?.configuration.ackQuorum;
 

@@ -1,6 +1,6 @@
 /** Tests `railkv leaders` on a simulated cluster, whose nodes n1, n2 and n3 are in the zones a, b and c. */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { trainKey } from '../../src/proto/keys.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
@@ -13,7 +13,6 @@ beforeEach(async () => {
   cluster = await Cluster.start({ seed: 1 });
   await cluster.registerLines(['coast', 'coastal'].map((line) => ({ ...lineEntry(), line })));
 });
-afterEach(() => cluster.shutDown());
 
 async function railkv(line: string): Promise<string> {
   const { out, err } = await runOn(cluster, line, { caller: 'operator' });

@@ -3,7 +3,7 @@
  * over, and nothing may be lost.
  */
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { askChange, changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
@@ -11,8 +11,6 @@ import { ask } from '../sim/operators.js';
 import { SteadySale } from './steady-sale.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 async function selling(options: Partial<ClusterOptions> = {}): Promise<SteadySale> {
   const sale = await SteadySale.start(options);

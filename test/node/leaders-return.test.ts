@@ -1,11 +1,9 @@
 /** Tests that leadership returns to the node that should lead, however often an election moves it away. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const GROUP = 2;
 const leads = (node: string, group = GROUP): boolean => cluster.leaderOf(group)?.id === node;

@@ -1,5 +1,5 @@
 /** Tests that an operator's hold keeps the cluster level from rising, so that upgraded nodes can be downgraded. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Caller } from '../../src/proto/principal.js';
 import { KEYS } from '../../src/proto/services.js';
 import { VERSIONS, type Versions } from '../../src/proto/versions.js';
@@ -15,8 +15,6 @@ const LONG_MS = 10_000;
 const FORMAT_OF_0_10 = 17;
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 async function restart(id: string, versions: Versions): Promise<void> {
   const node = cluster.node(id);

@@ -1,6 +1,6 @@
 /** Tests that a linearizable search reads the catalogue at the same consistency level as the trains. */
 
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { PLACEMENT } from '../../src/proto/services.js';
 import type { Message } from '../../src/raft/message.js';
@@ -9,8 +9,6 @@ import { OPERATOR } from '../sim/operators.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 it('a node that lags behind group 0 names no stations until it has caught up', async () => {
   cluster = await Cluster.start({ seed: 1 });

@@ -1,5 +1,5 @@
 /** Tests linked and waiting orders through the SDK's ledger: their place in reports and archives, and their protection from older programs. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { LinkOptions, Order, RailkvClient } from '../../src/client/index.js';
 import { withoutPassengers } from '../../src/ops/backup/archiver.js';
 import { formatOrderReference } from '../../src/rules/orders/order-reference.js';
@@ -9,8 +9,6 @@ import { EPOCH_MS } from '../sim/virtual-clock.js';
 
 let cluster: Cluster;
 let client: RailkvClient;
-
-afterEach(() => cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster } = await onSale({ sales: 'notify', ...options }));

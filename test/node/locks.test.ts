@@ -1,11 +1,11 @@
 /** Locks and `railkv lock`, with the real SDK on a simulated cluster. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import type { KvApi, KvLock, KvLockOptions, RailkvClient } from '../../src/client/index.js';
 import { LockKey } from '../../src/client/kv/lock-key.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
@@ -35,10 +35,9 @@ function restart(...args: Parameters<typeof start>): Promise<void> {
 beforeEach(() => start());
 afterEach(() => {
   vi.restoreAllMocks();
-  cluster.shutDown();
 });
 
-const scratchFile = (): string => join(mkdtempSync(join(tmpdir(), 'railkv-locks-')), 'file');
+const scratchFile = (): string => join(temporaryFolder(), 'file');
 const holder = async (): Promise<string | undefined> => (await kv.get('job', { read: 'linearizable' }))?.text;
 
 /** Starts to wait for the lock, and returns once the waiter is in the queue. */

@@ -1,6 +1,6 @@
 /** The cut and the pins on simulated nodes. The tests of C1 to C5 arrange the race that each rule exists for. */
 
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { sleep } from '../../src/env/sleep.js';
@@ -23,8 +23,6 @@ let client: RailkvClient;
 let tail: LogTail;
 let positions: Positions;
 let logs: pb.GroupLog[];
-
-afterEach(() => cluster.shutDown());
 
 /** Starts a cluster in which n1 leads the line, and n3 the other groups. */
 async function start(

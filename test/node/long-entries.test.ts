@@ -1,5 +1,5 @@
 /** Tests that spreading the work on a large entry over several turns of the event loop changes only timing, and not results. */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
 import { formatDigest } from '../../src/store/state/digest.js';
@@ -14,7 +14,6 @@ const BUYERS = 40;
 /** Runs a sale with waves of buyers. Each wave starts while the previous one is still in progress. */
 async function sale(longEntryBytes: number) {
   const { cluster, group } = await trainOnSale({ limits: { longEntryBytes } }, 50);
-  onTestFinished(() => cluster.shutDown());
   const leader = await cluster.waitForLeader(group);
   const { nowMs } = cluster.time;
   const seats: (string | null | undefined)[] = [];
@@ -65,7 +64,6 @@ async function followerBehind() {
     limits: { longEntryBytes: 1 },
     storeLimits: { batchBytesMax: 1 },
   });
-  onTestFinished(() => cluster.shutDown());
   const leader = await cluster.waitForLeader(group);
   await cluster.run(200);
   const follower = cluster
@@ -112,7 +110,6 @@ it('a long entry halts only the follower that cannot apply it, which then writes
 
 it('a long entry halts only the leader if its rows cannot be encoded after the responses', async () => {
   const { cluster, group } = await trainOnSale({ limits: { longEntryBytes: 1 } });
-  onTestFinished(() => cluster.shutDown());
   const replica = (await cluster.waitForLeader(group)).replica(group)!;
   vi.spyOn(TicketState.prototype, 'flushWhatIsDue').mockImplementationOnce(() => {
     throw new Error('a row is broken');

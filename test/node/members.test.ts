@@ -3,7 +3,7 @@
  * go.
  */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Reason } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { askChange, changeGroup, move, type WireChange } from '../sim/change-group.js';
@@ -12,8 +12,6 @@ import { ask } from '../sim/operators.js';
 import { SteadySale } from './steady-sale.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 async function selling(options: Partial<ClusterOptions> = {}): Promise<SteadySale> {
   const sale = await SteadySale.start(options);

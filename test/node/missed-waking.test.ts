@@ -1,5 +1,5 @@
 /** Tests quiesced followers that miss the messages with which their leader wakes them, but never find its node unresponsive. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
 import { purchase, RUN } from '../sim/sample-commands.js';
@@ -7,8 +7,6 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 
 let cluster: Cluster;
 let group: number;
-
-afterEach(() => cluster.shutDown());
 
 async function quiescedFollower(): Promise<SimNode> {
   ({ cluster, group } = await trainOnSale());

@@ -2,7 +2,7 @@
  * Tests that buyers on a 3-node cluster are notified, even if the service crashes between sending a message and recording that.
  */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { pb } from '../../src/proto/index.js';
@@ -33,7 +33,6 @@ beforeEach(async () => {
     'every node hears of it',
   );
 });
-afterEach(() => cluster.shutDown());
 
 /**
  * Starts a notification service.

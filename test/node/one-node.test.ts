@@ -1,10 +1,9 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
 it('a single node that receives no messages bootstraps its cluster and creates the group of a line', async () => {
   const cluster = await Cluster.start({ seed: 3, nodes: 1, ackQuorum: 1 });
-  onTestFinished(() => cluster.shutDown());
   await cluster.registerLines([lineEntry('line-1')]);
   await cluster.run(3_000);
   expect(
@@ -17,7 +16,6 @@ it('a single node that receives no messages bootstraps its cluster and creates t
 
 it('a log that is truncated twice, the second time less far, never lowers its commit index', async () => {
   const cluster = await Cluster.start({ seed: 3, nodes: 1, ackQuorum: 1 });
-  onTestFinished(() => cluster.shutDown());
   await cluster.registerLines([lineEntry('line-1')]);
   await cluster.run(3_000);
   const replica = cluster.node('n1').replica(0)!;

@@ -1,6 +1,6 @@
 /** Tests the order service on three whole nodes: orders, prices, limits and refunds. */
 
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { RailkvError, type RunKey } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
 import { pb } from '../../src/proto/index.js';
@@ -24,7 +24,6 @@ beforeEach(async () => {
   ({ cluster, group } = await trainOnSale());
   shop = await OrderServices.start(cluster);
 });
-afterEach(() => cluster.shutDown());
 
 const done = <T>(call: Promise<T>): Promise<T> => shop.finish(call);
 const reasonOf = (call: Promise<unknown>): Promise<string> =>

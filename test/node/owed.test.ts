@@ -2,7 +2,7 @@
  * Tests that outbox tasks reach a consumer, whatever happens to nodes, groups and services between an order change and the `Told`
  * command that marks its notification as delivered.
  */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { OutboxTask, RailkvClient, SubscribeOptions, Subscription } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -16,8 +16,6 @@ import { lose } from './answered-sales.js';
 let cluster: Cluster;
 let group: number;
 let buyer: RailkvClient;
-
-afterEach(() => cluster.shutDown());
 
 async function toldSales(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await onSale(options));

@@ -1,6 +1,6 @@
 /** Tests the request ids that callers choose, through the SDK and the typed calls. `test/sim/repeats` adds splits, moves and crashes. */
 
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { KEYS } from '../../src/proto/services.js';
 import { ENTRY_FORMAT_MAX, FLOOR_LEVEL, VERSIONS } from '../../src/proto/versions.js';
@@ -15,7 +15,6 @@ const HOUR = 3_600_000;
 const SCALE = 1 / 64;
 
 let cluster: Cluster;
-afterEach(() => cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions> = {}) {
   cluster = await Cluster.start({ seed: 1, ...options });

@@ -1,5 +1,5 @@
 /** Tests the calls of a backend with its own payments on three whole nodes: replays, refusals, extensions and external amounts. */
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RailkvError } from '../../src/client/index.js';
 import { failureOf } from '../../src/edge/failure.js';
 import { silentLogger } from '../../src/env/env.js';
@@ -22,7 +22,6 @@ const REFERENCE = referenceOf('o');
 
 async function backend(options: Partial<ClusterOptions> = {}) {
   const { cluster, group } = await trainOnSale(options);
-  onTestFinished(() => cluster.shutDown());
   const railkv = await connect(cluster, 'backend');
   const done = <T>(call: Promise<T>): Promise<T> => cluster.finish(call);
   const failed = (call: Promise<unknown>): Promise<RailkvError> =>

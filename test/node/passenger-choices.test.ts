@@ -1,5 +1,5 @@
 /** Tests chosen seats and reduced fares through the SDK and the order service, on three whole nodes. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
@@ -14,7 +14,6 @@ const rules = (child: string) => readRules(`reducedFares: { child: ${child}, inf
 
 let cluster: Cluster;
 let shop: OrderServices;
-afterEach(() => cluster.shutDown());
 
 async function start(versions: Versions = VERSIONS): Promise<void> {
   ({ cluster } = await trainOnSale({ versions }, 1));

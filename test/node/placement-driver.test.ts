@@ -3,7 +3,7 @@
  * dead ones. Placement operators continue when the node that runs them dies.
  */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
@@ -11,8 +11,6 @@ import { ask, OPERATOR } from '../sim/operators.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 async function start(seed: number, nodes: number, lines: number): Promise<void> {
   cluster = await Cluster.start({ seed, nodes, withoutPlacement: nodes - 3 });

@@ -1,14 +1,12 @@
 /**
  * Tests that the members of group 0 change like those of any group, and that every node learns the change from group 0 itself.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { changeGroup, move } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const start = async (seed: number): Promise<void> => {
   cluster = await Cluster.start({ seed, nodes: 6, withoutPlacement: 3 });

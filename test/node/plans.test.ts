@@ -1,5 +1,5 @@
 /** Plans that contradict themselves, and plans with stations that their line lacks, with the real SDK on a simulated cluster. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { NewRunPlan, StopTime, TicketsApi } from '../../src/client/index.js';
 import type { Cluster } from '../sim/cluster.js';
 import { LINE } from '../sim/sample-commands.js';
@@ -13,7 +13,6 @@ beforeEach(async () => {
   ({ cluster } = await trainOnSale());
   ({ tickets } = new TimeDriver(cluster.time).client(await connect(cluster, 'railway')));
 });
-afterEach(() => cluster.shutDown());
 
 const stop = (station: string, hour: number, more: Partial<StopTime> = {}): StopTime => ({
   station,

@@ -1,5 +1,5 @@
 /** Tests on simulated nodes that runs are loaded and groups are woken before a sale opens, and that this changes no replicated state. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
@@ -20,7 +20,6 @@ async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await trainOnSale(options, 5, [G1, G3, G5]));
   railway = await connect(cluster, 'railway');
 }
-afterEach(() => cluster.shutDown());
 
 const replicaOn = (node: SimNode) => node.running.core.registry.tickets(group)!.replica;
 const runUntil = (wallMs: number): Promise<void> => cluster.run(wallMs - EPOCH_MS - cluster.time.nowMs);

@@ -16,7 +16,6 @@ const PURCHASES_A_BUYER = 20;
 async function sale(roundMsMax: number, buyers: number) {
   const purchases = buyers * PURCHASES_A_BUYER;
   const cluster = await Cluster.start({ seed: 1, limits: { roundMsMax } });
-  onTestFinished(() => cluster.shutDown());
   const runs = Array.from({ length: LINES }, (_, at) => ({ ...RUN, line: `line-${at}` }));
   const groups = await cluster.registerLines(runs.map(({ line }) => lineEntry(line)));
   for (const [at, group] of groups.entries())
@@ -77,7 +76,6 @@ it('needs little more than an append and an acknowledgement for each entry and f
 
 it('lets a follower of a busy node serve a session read without waiting for a heartbeat', async () => {
   const cluster = await Cluster.start({ seed: 1, limits: { electionTicks: 40, heartbeatTicks: 10 } });
-  onTestFinished(() => cluster.shutDown());
   const [group = 0] = await cluster.registerLines([lineEntry()]);
   await cluster.execute(group, publish(cluster.time.nowMs));
   await cluster.run(100);

@@ -1,5 +1,5 @@
 /** Tests the checks around a purchase on three whole nodes: idempotency keys, passenger ids, and sales without a price. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { DEFAULT_RULES } from '../../src/railway/sales/rules/rules.js';
@@ -18,7 +18,6 @@ beforeEach(async () => {
   ({ cluster, group } = await trainOnSale({}, SEATS / 5, RUNS));
   shop = await OrderServices.start(cluster);
 });
-afterEach(() => cluster.shutDown());
 
 /** The number of seats that are held or sold on each train. */
 async function taken(): Promise<number[]> {

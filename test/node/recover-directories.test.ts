@@ -1,5 +1,5 @@
 /** Tests the recovery of a cluster from images of its disks. `test/sim/reverts/all-disks.ts` takes such images at random moments. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { askStatus } from '../../src/health/status.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { LEVEL_HOLD_KEY } from '../../src/rules/cluster/level-hold.js';
@@ -16,8 +16,6 @@ let cluster: Cluster;
 let group: number;
 let images: Map<string, MemoryDiskImage>;
 let orders = 0;
-
-afterEach(() => cluster.shutDown());
 
 async function begin(options: Partial<ClusterOptions>): Promise<void> {
   ({ cluster, group } = await onSale(options));

@@ -1,8 +1,8 @@
-import { chownSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chownSync, mkdtempSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { runWith } from '../../src/cli/testing/fakes.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { LevelDisk } from '../../src/store/level/level-disk.js';
 import { NodeStore } from '../../src/store/node-store.js';
@@ -12,7 +12,7 @@ let folder: string;
 const directory = (id: string): string => join(folder, 'data', id);
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-placement-'));
+  folder = temporaryFolder();
   const config = join(folder, 'cluster.yaml');
   writeFileSync(
     config,
@@ -32,7 +32,6 @@ afterEach(() => {
   process.seteuid?.(0);
   process.setegid?.(0);
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const recover = (lost: string, ...left: readonly string[]) =>
   runWith(['recover', 'placement', '--lost', lost, '--data', ...left.map(directory), '--yes']);

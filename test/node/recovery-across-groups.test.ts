@@ -1,6 +1,6 @@
 /** Tests recoveries whose survivor is older than what other groups, group 0 and clients know. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { changeGroup, move } from '../sim/change-group.js';
 import type { ClusterOptions, SimNode } from '../sim/cluster.js';
@@ -12,7 +12,6 @@ import { at, connect, runOf } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
 
 let current: SplitDisaster | undefined;
-afterEach(() => current?.cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions> = {}): Promise<SplitDisaster> {
   current = await SplitDisaster.start(options);

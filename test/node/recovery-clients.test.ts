@@ -1,5 +1,5 @@
 /** Tests that running clients find a recovered group whose survivor is not in their route. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { changeGroup } from '../sim/change-group.js';
 import { connect, runOf, soldOf } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
@@ -7,7 +7,6 @@ import { SplitDisaster } from './split-disaster.js';
 it('a discarded replica sends buyers and readers to the learner that has taken over', async () => {
   const disaster = await SplitDisaster.start();
   const { cluster, parent } = disaster;
-  onTestFinished(() => cluster.shutDown());
   const reader = await connect(cluster, 'reader');
   await disaster.buy('G1');
   await soldOf(cluster, reader, runOf('G1'));

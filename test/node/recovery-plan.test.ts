@@ -1,6 +1,6 @@
 /** Tests recovery plans. An outdated plan is refused, an interrupted one is completed, and no other change starts meanwhile. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { differences } from '../../src/ops/recovery/plan-differences.js';
 import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -12,8 +12,6 @@ import { AnsweredSales, lose } from './answered-sales.js';
 let cluster: Cluster;
 let group: number;
 let sale: AnsweredSales;
-
-afterEach(() => cluster.shutDown());
 
 async function withTrain(options: Partial<ClusterOptions> = {}): Promise<void> {
   sale = await AnsweredSales.start(options);

@@ -1,11 +1,10 @@
 /** Tests a power cut of the survivor while `railkv recover apply` cuts its group. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { SplitDisaster } from './split-disaster.js';
 
 it.each([1, 5, 6])('is finished by the same plan after a power cut at write %i', async (nth) => {
   const disaster = await SplitDisaster.start();
   const { cluster, survivor, file } = disaster;
-  onTestFinished(() => cluster.shutDown());
   for (const train of ['G1', 'G3', 'G7']) await disaster.buy(train);
   await disaster.stopSurvivor();
   await disaster.split('G5', false);

@@ -1,6 +1,6 @@
 /** Tests that `railkv status` reports what a recovery by release 0.8 has left, and that its step repairs that. */
 import { readFileSync } from 'node:fs';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { repairOf } from '../../src/ops/recovery/carry-out.js';
 import { RailkvError } from '../../src/proto/errors.js';
@@ -10,7 +10,6 @@ import { connect } from '../sim/split-world.js';
 import { SplitDisaster } from './split-disaster.js';
 
 let disaster: SplitDisaster;
-afterEach(() => disaster.cluster.shutDown());
 
 /** Loses the disks, and recovers the line's groups as release 0.8 did. */
 async function recoverAsBefore(...children: number[]): Promise<void> {

@@ -3,7 +3,7 @@
  * guarantee of their ack quorum.
  */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { applyToStores, surveyStores } from '../../src/ops/recovery/offline.js';
 import { planRecovery } from '../../src/ops/recovery/plan.js';
 import { pb } from '../../src/proto/index.js';
@@ -21,8 +21,6 @@ import { AnsweredSales, lose } from './answered-sales.js';
 let cluster: Cluster;
 let group: number;
 let sale: AnsweredSales;
-
-afterEach(() => cluster.shutDown());
 
 async function withTrain(options: Partial<ClusterOptions> = {}): Promise<void> {
   sale = await AnsweredSales.start(options);

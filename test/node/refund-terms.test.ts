@@ -2,7 +2,7 @@
  * Tests refunds on three whole nodes: the refund terms in force at the sale, the upgrade to the cluster level that stores those
  * terms, and refunds by staff.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Order } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { VERSIONS, type Versions } from '../../src/proto/versions.js';
@@ -19,7 +19,6 @@ const flatFee = (percent: number) =>
 
 let cluster: Cluster;
 let shop: OrderServices;
-afterEach(() => cluster.shutDown());
 
 async function start(versions: Versions = VERSIONS): Promise<void> {
   ({ cluster } = await trainOnSale({ versions }));

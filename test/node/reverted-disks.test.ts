@@ -1,5 +1,5 @@
 /** Tests a node that is reverted to an image of its running disk. `test/sim/reverts/` tries such reverts at random moments. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { askStatus } from '../../src/health/status.js';
 import { PEERS_FILE } from '../../src/store/directory/peer-boot-ids.js';
@@ -13,8 +13,6 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 let cluster: Cluster;
 let group: number;
 let client: RailkvClient;
-
-afterEach(() => cluster.shutDown());
 
 async function begin(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await trainOnSale(options, 40));

@@ -1,12 +1,10 @@
 /** Tests the check behind /rolloutz, which says when a rolling restart may stop the next node. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import { LINE, lineEntry } from '../sim/sample-commands.js';
 import { Crowd, connect, onSale } from '../sim/split-world.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const blockerOf = (id: string): string | undefined => cluster.node(id).running.rolloutBlocker();
 const passes = (id: string) => cluster.until(() => blockerOf(id) === undefined, `${id} passes`);

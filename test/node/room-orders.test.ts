@@ -1,5 +1,5 @@
 /** Tests orders in a waiting room, with two order services on whole nodes. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { RailkvClient, RailkvError } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -28,7 +28,6 @@ beforeEach(async () => {
   b = await OrderServices.start(cluster, a);
   passes = new Map();
 });
-afterEach(() => cluster.shutDown());
 
 function createRoom(opensAfterMs = 0, lastsMs = 600_000) {
   const opensMs = Math.floor(a.clock.wallMs()) + opensAfterMs;

@@ -1,6 +1,6 @@
 /** Tests the commands that change the times and the runs of a waiting room, and their warnings, on whole nodes. */
 
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
 import { askStatus } from '../../src/health/status.js';
 import { pb } from '../../src/proto/index.js';
@@ -20,7 +20,6 @@ const caller = { id: 'ann', role: 'buyer' } as const;
 let cluster: Cluster;
 let group: number;
 let shop: OrderServices;
-afterEach(() => cluster.shutDown());
 
 async function start(): Promise<void> {
   ({ cluster, group } = await trainOnSale({}, 1));

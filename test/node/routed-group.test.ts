@@ -1,5 +1,5 @@
 /** Tests the error that a program gets when it calls gRPC directly and omits `routed.group`. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { KV, type Method, TICKETS } from '../../src/proto/services.js';
 import { SimClientTransport } from '../sim/client-transport.js';
@@ -17,7 +17,6 @@ let cluster: Cluster;
 beforeAll(async () => {
   ({ cluster } = await trainOnSale({ nodes: 1, replicas: 1, ackQuorum: 1 }));
 });
-afterAll(() => cluster.shutDown());
 
 function call<Q, DQ extends Q, R, DR extends R>(method: Method<Q, DQ, R, DR>, request: Q): Promise<DR> {
   const attempt = { metadata: { caller: 'python' }, timeoutMs: 5_000 };

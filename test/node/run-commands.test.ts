@@ -1,5 +1,5 @@
 /** Tests `railkv run` and `railkv sale times`, and what the ticket commands show of changed runs, on a simulated cluster. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { askStatus } from '../../src/health/status.js';
@@ -35,7 +35,6 @@ beforeEach(async () => {
   ({ cluster, group } = await trainOnSale({}, 2));
   shop = await OrderServices.start(cluster);
 });
-afterEach(() => cluster.shutDown());
 
 const railkv = (line: string, setup?: Setup) => runOn(cluster, line, { ...setup, clock: shop.clock });
 const read = () => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));

@@ -1,11 +1,10 @@
 /** No removal, transfer, drain or shutdown makes a group tolerate fewer failures than it has to, and no urgent step waits for a lesser one. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ClusterOptions } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 import { Administered } from './administered.js';
 
 let current: Administered;
-afterEach(() => current.cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions>, lines = 1): Promise<Administered> {
   current = await Administered.start(options, lines);

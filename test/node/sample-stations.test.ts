@@ -1,6 +1,6 @@
 /** Tests how a visitor finds the stations and trains of the sample timetable, through the SDK on a simulated cluster. */
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { type RailkvClient, stationName } from '../../src/client/index.js';
 import { sampleJourneys } from '../../src/client/tickets/sample-journeys.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
@@ -22,7 +22,6 @@ beforeAll(async () => {
   await cluster.finish(tickets.registerLines(plan.lines));
   await cluster.finish(Promise.all([...plan.runs()].map((run) => tickets.publish(run))));
 });
-afterAll(() => cluster.shutDown());
 
 const suggested = async (text: string, limit = 10): Promise<string[]> =>
   (await cluster.finish(tickets.suggestStations(text, { limit }))).map((each) => stationName(each, 'en'));

@@ -1,5 +1,5 @@
 /** Tests scrubbing, which reads all data of running nodes. A replica whose data is missing or different stops. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
@@ -7,7 +7,6 @@ import { LINE, purchase } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 let cluster: Cluster;
-afterEach(() => cluster.shutDown());
 
 async function sellSome(): Promise<number> {
   const { group, ...made } = await trainOnSale({}, 40);

@@ -1,6 +1,6 @@
 /** Tests that a recovery continues from a discarded replica if the replica that the last one has chosen is lost too. */
 
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { recoveryToWire } from '../../src/client/admin/cluster.js';
 import { ordersOf } from '../../src/ops/recovery/carry-out.js';
 import { pb } from '../../src/proto/index.js';
@@ -13,7 +13,6 @@ import { SplitDisaster } from './split-disaster.js';
 
 let disaster: SplitDisaster;
 let sold: string[];
-afterEach(() => disaster.cluster.shutDown());
 
 const lostIds = (): string[] => disaster.cluster.nodes.flatMap(({ id, lost }) => (lost ? id : []));
 

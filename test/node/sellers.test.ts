@@ -1,6 +1,6 @@
 /** Tests sellers and their customers on three whole nodes: who owns an order, who may change it, and who sold it. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
@@ -15,8 +15,6 @@ let group: number;
 async function onSale(): Promise<void> {
   ({ cluster, group } = await trainOnSale());
 }
-
-afterEach(() => cluster.shutDown());
 
 type Who = { readonly caller: string; readonly role: CallerRole; readonly buyer?: string };
 const SELLER: Who = { caller: 'kiosk-7', role: 'seller' };

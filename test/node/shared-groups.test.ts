@@ -1,6 +1,6 @@
 /** Tests lines that share a group, through the SDK and the CLI. */
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { pb } from '../../src/proto/index.js';
@@ -18,8 +18,6 @@ import { reasonOf } from '../sim/workload/until-done.js';
 let cluster: Cluster;
 let client: RailkvClient;
 let passengers = 0;
-
-afterEach(() => cluster.shutDown());
 
 const LINES = ['a', 'c', 'e', 'g'];
 const GROUP = 2;

@@ -1,6 +1,6 @@
 /** Checks the shop's budget of 50 KB for a first visit to a page, with the trains and coaches of the sample timetable. */
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import { readAssets } from '../../src/railway/web/main/asset-files.js';
 import { shopApp } from '../../src/railway/web/shop/app.js';
@@ -29,7 +29,6 @@ function bytesOf({ markup }: Visitor): number {
 
 it('keeps every page of a purchase for five passengers within 50 KB', async () => {
   const sim = await simGateway();
-  onTestFinished(() => sim.cluster.shutDown());
   const [pair] = sim.services.fares.pairs;
   const toHangzhou = ['NKH', 'AOH'].flatMap((station) => [
     { ...pair!, from: station, to: 'HGH' },

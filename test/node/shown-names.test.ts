@@ -1,6 +1,6 @@
 /** Tests the names of stations, lines and trains from the list to the ticket and the e-mail. */
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { offerIdOf } from '../../src/railway/sales/ids.js';
 import { readTemplates } from '../../src/railway/services/main/template-files.js';
 import { mailContent } from '../../src/railway/services/notifications/mail-content.js';
@@ -46,7 +46,6 @@ beforeAll(async () => {
   await publishSample(sim, DATE);
   await sim.sleep(5_000);
 });
-afterAll(() => sim.cluster.shutDown());
 
 /** Opens a page, and leaves out the link to the other language. */
 const textOf = async (path: string): Promise<string> => (await alice.open(path)).text.replaceAll('中文', '');

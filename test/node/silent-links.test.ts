@@ -20,8 +20,6 @@ const ELECTED_MS = 8_000;
 
 let cluster: Cluster;
 
-afterEach(() => cluster.shutDown());
-
 const WAYS = ['neither hears nor is heard', 'does not hear', 'is not heard'] as const;
 type Way = (typeof WAYS)[number];
 

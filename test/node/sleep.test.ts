@@ -1,6 +1,6 @@
 /** Tests that groups quiesce although a node is down for a long time, and that nothing is lost when it returns. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
@@ -28,8 +28,6 @@ async function buy(id: string): Promise<void> {
 
 const allAsleep = (): boolean => cluster.live().every((node) => node.replica(group)?.asleep === true);
 const applied = (node: SimNode): number => node.replica(group)?.applied.index ?? 0;
-
-afterEach(() => cluster.shutDown());
 
 describe('a group with a dead replica', () => {
   it('stays awake for a while, then quiesces', async () => {

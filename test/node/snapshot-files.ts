@@ -1,19 +1,15 @@
 /** Saves a simulated cluster into real files, and restores those as another simulated cluster. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { onTestFinished } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { type Saved, saveSnapshot } from '../../src/ops/backup/save.js';
 import { Cluster } from '../sim/cluster.js';
 import { JOB, restoreFolder } from '../sim/recover.js';
 import { NodeClock } from '../sim/virtual-clock.js';
 
 export async function saveFiles(cluster: Cluster, client: RailkvClient): Promise<Saved> {
-  const directory = mkdtempSync(join(tmpdir(), 'railkv-cut-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder();
   const clock = new NodeClock(cluster.time);
   const saving = saveSnapshot(
     { ...JOB, clock, call: {}, nowMs: () => clock.wallMs(), client: async () => client },
@@ -37,7 +33,6 @@ export async function restoreFiles(
     withoutPlacement,
     ...(nodes === 1 && { replicas: 1, ackQuorum: 1 }),
   });
-  onTestFinished(() => next.shutDown());
   await next.run(former.time.nowMs);
   const snapshot = await restoreFolder(next, directory);
   for (const { group } of snapshot.metas) await next.waitForLeader(group);

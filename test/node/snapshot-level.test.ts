@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { verifyDirectory } from '../../src/ops/backup/verify.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
@@ -12,7 +12,6 @@ import { saveFiles } from './snapshot-files.js';
 
 async function savedAt(level: number): Promise<string> {
   const cluster = await Cluster.start({ seed: 1, versions: { ...VERSIONS, level } });
-  onTestFinished(() => cluster.shutDown());
   await cluster.until(
     () => cluster.live().every((node) => node.running.core.view.level === level),
     'the level has risen',

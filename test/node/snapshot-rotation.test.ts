@@ -1,11 +1,11 @@
 /** Runs `railkv snapshot save --keep` on real files, with the groups of a simulated cluster. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, utimesSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, truncateSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { sampleCluster } from '../../src/cli/testing/samples.js';
 import type { ClusterApi, Route } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { LogGap } from '../../src/ops/backup/log/log-reading.js';
 import { LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { SCRATCH_FOLDER } from '../../src/ops/backup/manifest.js';
@@ -34,9 +34,8 @@ beforeEach(() => {
   // The recorded groups have no logs, so each snapshot is saved without a consistent cut.
   vi.spyOn(LogTail.prototype, 'begin').mockResolvedValue(new Map());
   vi.spyOn(LogTail.prototype, 'round').mockRejectedValue(new LogGap('the test has no logs'));
-  parent = mkdtempSync(join(tmpdir(), 'railkv-keep-'));
+  parent = temporaryFolder();
 });
-afterEach(() => rmSync(parent, { recursive: true }));
 
 /** @param beforeGroup is called before a group is sent */
 function save(keep: string, beforeGroup: (group: number) => void = () => {}, day = ++saves) {

@@ -2,7 +2,7 @@
  * Tests the order service on three whole nodes: the cost of an order and of a sold-out answer, and that a retry never gets
  * SOLD_OUT for an order that its buyer holds, whatever happened to the first attempt.
  */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -31,7 +31,6 @@ beforeEach(async () => {
   for (const buyer of ['b1', 'b2', 'b3', 'b4']) await outcome(place(shop, buyer, NEW));
   calls = [];
 });
-afterEach(() => cluster.shutDown());
 
 function recorded<T extends object>(api: T): T {
   return new Proxy(api, {

@@ -1,9 +1,8 @@
 /** Loses a line's disks around a split, and recovers it through the CLI or as release 0.8 did. */
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { replicaId } from '../../src/raft/ids.js';
@@ -14,7 +13,7 @@ import { runOn, type Setup } from '../sim/site/cli.js';
 import { at, connect, onSale, runOf } from '../sim/split-world.js';
 
 export class SplitDisaster {
-  readonly file = join(mkdtempSync(join(tmpdir(), 'plan-')), 'plan.json');
+  readonly file = join(temporaryFolder(), 'plan.json');
   #passengers = 0;
 
   private constructor(

@@ -2,7 +2,7 @@
  * Tests request ids across a split. Earlier answers and later outcome queries belong to the half that holds the run, and the
  * other half knows nothing of either.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -10,8 +10,6 @@ import { notAfter, purchase } from '../sim/sample-commands.js';
 import { at, onSale, runOf } from '../sim/split-world.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const [LEFT, RIGHT] = [runOf('G1'), runOf('G7')];
 let questions = 0;

@@ -2,7 +2,7 @@
  * Splits a group during a sale. No purchase may fail, no key may belong to two groups, and the seats of the halves must add up.
  */
 
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
@@ -17,8 +17,6 @@ import { LINE } from '../sim/sample-commands.js';
 import { at, Crowd, connect, DATES, onSale, runOf, soldOf, TRAINS } from '../sim/split-world.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 async function selling(buyers = 4): Promise<{ group: number; crowd: Crowd; client: RailkvClient }> {
   const made = await onSale();

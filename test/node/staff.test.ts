@@ -1,11 +1,11 @@
 /** Tests passenger lists, reports, barcodes and ticket checks on three whole nodes, through the CLI, the SDK and the order service. */
 
 import { createPrivateKey } from 'node:crypto';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { BarcodeVerifier, type Order } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { ensureBarcodeKey, newBarcodeKey } from '../../src/ops/local-cluster/barcode-key.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -28,15 +28,11 @@ let directory: string;
 let keys: string;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'railkv-staff-'));
+  directory = temporaryFolder();
   keys = join(directory, 'barcode.pub');
   ({ cluster } = await trainOnSale({}, 100, [RUN, OTHER]));
   const signer = new BarcodeSigner(createPrivateKey(readFileSync(ensureBarcodeKey(directory))));
   shop = await OrderServices.start(cluster, undefined, undefined, signer);
-});
-afterEach(async () => {
-  rmSync(directory, { recursive: true });
-  cluster.shutDown();
 });
 
 async function railkv(...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {

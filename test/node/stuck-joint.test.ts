@@ -1,6 +1,6 @@
 /** Tests a joint configuration that is stuck because the node of an incoming voter is permanently lost. */
 
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { askChange } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -8,8 +8,6 @@ import { ask } from '../sim/operators.js';
 import { AnsweredSales, lose } from './answered-sales.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 it('a stuck joint configuration is left once the lost node counts as down, and its replica is replaced', async () => {
   const sale = await AnsweredSales.start({ nodes: 4, replicas: 3, ackQuorum: 2 });

@@ -1,5 +1,5 @@
 /** Tests how soon, in virtual time, the lines of a dead node get new leaders, and that live nodes are not taken for dead. */
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { Cluster, type SimNode } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
@@ -11,8 +11,6 @@ const REST = [
 ] as const;
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 const groups = (): readonly number[] =>
   cluster

@@ -1,5 +1,5 @@
 /** Tests the basics on three whole nodes: elections, publishing, buying, and the loss and return of a node. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
 import { LINE, lineEntry, purchase, RUN } from '../sim/sample-commands.js';
@@ -18,8 +18,6 @@ const buy = (group: number, id: string): Promise<pb.Outcome.$Properties> =>
 
 const seatOf = (outcome: pb.Outcome.$Properties): string | null | undefined =>
   outcome.answer?.order?.tickets?.[0]?.seat;
-
-afterEach(() => cluster.shutDown());
 
 describe('three nodes', () => {
   it('bootstrap, give a line a group and sell a seat of its train once', async () => {

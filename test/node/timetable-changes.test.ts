@@ -81,7 +81,6 @@ beforeEach(async () => {
 });
 afterEach(() => {
   rmSync(feed, { recursive: true });
-  cluster.shutDown();
 });
 
 const key = (n: number, date = DATE): RunKey => ({ line: 'west', train: `ICE${n}`, date });

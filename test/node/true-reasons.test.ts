@@ -1,5 +1,5 @@
 /** Tests that an error of the SDK names the real cause, and never denies a run or an order that the caller can read. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
 
@@ -9,7 +9,6 @@ const run = { line: 'coast', train: 'N1', date: DATE };
 /** A night train that leaves A at 23:00 and B after midnight. The line's station D is not one of its stops. */
 async function onSale() {
   const cluster = await Cluster.start({ seed: 1 });
-  onTestFinished(() => cluster.shutDown());
   const { tickets } = await connect(cluster, 'railway');
   const stations = [...'ABCD'].map((code) => ({ code, name: code }));
   await cluster.finish(tickets.registerLines([{ line: run.line, name: 'Coast', stations }]));

@@ -2,7 +2,7 @@
  * Tests two administrators who change one group concurrently and independently. Each change is made, and each caller gets its
  * result.
  */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { GroupChange } from '../../src/client/admin/change-group-types.js';
 import type { RailkvClient } from '../../src/client/index.js';
 import { Cluster } from '../sim/cluster.js';
@@ -10,8 +10,6 @@ import { lineEntry } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 async function withPeople(nodes: number): Promise<{ group: number; one: RailkvClient; other: RailkvClient }> {
   cluster = await Cluster.start({ seed: 1, nodes, replicas: 3 });

@@ -1,5 +1,5 @@
 /** Tests the typed calls at nodes that have to route and forward them. */
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WorkScheduler } from '../../src/edge/admission/work-scheduler.js';
 import type { AuditLine } from '../../src/edge/identity/audit.js';
 import type { RailkvError } from '../../src/proto/errors.js';
@@ -22,7 +22,6 @@ const PURCHASE = { ...JOURNEY, seatClass: 'second', passengers: [{ passengerId: 
 
 let cluster: Cluster;
 let group: number;
-afterEach(() => cluster.shutDown());
 
 async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
   ({ cluster, group } = await onSale(options));

@@ -1,5 +1,5 @@
 /** The defaults of the typed gRPC calls: reads are linearizable, and an addition cannot run twice. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { KEYS, SALES_CALLS } from '../../src/proto/services.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
@@ -21,7 +21,6 @@ beforeEach(async () => {
   const leader = await cluster.waitForLeader(PLAIN_GROUP);
   node = cluster.nodes.find((each) => each !== leader)!;
 });
-afterEach(() => cluster.shutDown());
 
 it('an addition needs a request id, or a condition on the revision of its key', async () => {
   const add = [{ key: '{t}n', add: { by: 1 } }];

@@ -1,6 +1,6 @@
 /** Tests that a node reports a line as unknown only if group 0 confirms that. */
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { fromLatin1 } from '../../src/store/latin1.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
@@ -12,7 +12,6 @@ import { connect } from '../sim/split-world.js';
 
 it('a node that lags behind group 0 never denies a registered line, and still serves the routes that it knows', async () => {
   const cluster = await Cluster.start({ seed: 1 });
-  onTestFinished(() => cluster.shutDown());
   await cluster.registerLines([lineEntry('known')]);
   await cluster.run(1_000);
   const leader = cluster.leaderOf(0)!;
@@ -46,7 +45,6 @@ it('a node that lags behind group 0 never denies a registered line, and still se
 
 it('the SDK does not take a line for unknown while only a restarted node without group 0 responds', async () => {
   const cluster = await Cluster.start({ seed: 1, nodes: 4, replicas: 3, withoutPlacement: 1 });
-  onTestFinished(() => cluster.shutDown());
   await cluster.registerLines([lineEntry('known')]);
   const { tickets } = await connect(cluster, 'buyer');
   const reasonFor = (line: string) =>
@@ -62,7 +60,6 @@ it('the SDK does not take a line for unknown while only a restarted node without
 
 it('the SDK reports an unknown line after group 0 has left the nodes on which the SDK knew it', async () => {
   const cluster = await Cluster.start({ seed: 1, nodes: 2, replicas: 1, ackQuorum: 1, withoutPlacement: 1 });
-  onTestFinished(() => cluster.shutDown());
   const { tickets } = await connect(cluster, 'buyer');
   await changeGroup(cluster, 0, move('n1', 'n2'));
   await cluster.run(1_000);

@@ -40,7 +40,6 @@ beforeEach(async () => {
 
 afterEach(() => {
   vi.restoreAllMocks();
-  cluster.shutDown();
 });
 
 async function expectBothToSell(): Promise<void> {

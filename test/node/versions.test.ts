@@ -3,7 +3,7 @@
  * downgrades.
  */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { ENTRY_FORMAT_MAX, FLOOR_LEVEL, VERSIONS, type Versions } from '../../src/proto/versions.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
@@ -16,8 +16,6 @@ import { EPOCH_MS } from '../sim/virtual-clock.js';
 const BEFORE: Versions = { protocolMin: 5, protocolMax: 6, level: FLOOR_LEVEL };
 
 let cluster: Cluster;
-
-afterEach(() => cluster.shutDown());
 
 async function restart(id: string, versions: Versions): Promise<void> {
   const node = cluster.node(id);

@@ -1,5 +1,5 @@
 /** Tests the decisions that read the wall clock at a node whose clock has just stepped by hours, and after all clocks were wrong. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
 import { ERRORS, type RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
@@ -26,7 +26,6 @@ const PURCHASE = {
 let cluster: Cluster;
 let group: number;
 let railkv: RailkvClient;
-afterEach(() => cluster.shutDown());
 
 async function start(): Promise<void> {
   ({ cluster, group } = await onSale({}));

@@ -1,11 +1,11 @@
 /** Compares the check of a certificate with a real TLS handshake, for bundles in which a CA has several certificates. */
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { TlsFiles } from '../../src/env/tls-files.js';
 import { CompanyCa, lacksOpenssl, replaceFile } from './company-pki.js';
 
@@ -29,7 +29,7 @@ describe.skipIf(lacksOpenssl)('the check of a certificate', () => {
   const bundle = (names: string): string => names.replaceAll(/(\S+) ?/g, (_, name: string) => pems[name]!);
 
   beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'railkv-cross-'));
+    directory = temporaryFolder();
     const [root, other] = [new CompanyCa(directory, 'root'), new CompanyCa(directory, 'other')];
     const expired = new CompanyCa(directory, 'expired', { days: -1 });
     const issuing = root.intermediate('issuing');
@@ -50,7 +50,6 @@ describe.skipIf(lacksOpenssl)('the check of a certificate', () => {
       'indented-root': root.pem.replaceAll(/^(?=.)/gm, '  '),
     };
   });
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   it.each<[ca: string, sent: string, works: boolean]>([
     ['other', 'issuing root-by-other', true],

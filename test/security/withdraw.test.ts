@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { SecureIdentity, tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
 import { inForce, isWithdrawn } from '../../src/edge/identity/withdrawals.js';
 import { type Env, silentLogger } from '../../src/env/env.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { findAuthority } from '../../src/ops/deploy/pki/find-authority.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { CredentialFiles } from '../../src/server/main/credential-files.js';
@@ -26,11 +26,10 @@ async function cert(...args: string[]) {
 }
 
 beforeEach(async () => {
-  dir = mkdtempSync(join(tmpdir(), 'railkv-withdraw-'));
+  dir = temporaryFolder();
   nowMs = Date.UTC(2027, 0, 2, 9) + 400;
   await cert('ca', '--cluster-name', 'main');
 });
-afterEach(() => rmSync(dir, { recursive: true }));
 
 it('withdraws the credentials of the same second, and none that is issued right afterwards', async () => {
   const keys = tokenKeysOf(readFileSync(at('token.pub'), 'utf8'));

@@ -4,6 +4,7 @@
  * choices.
  */
 
+import { channel } from 'node:diagnostics_channel';
 import { type Logger, silentLogger } from '../../src/env/env.js';
 import { pb } from '../../src/proto/index.js';
 import type { SalesMode } from '../../src/proto/placement-names.js';
@@ -56,6 +57,9 @@ export const joinRequest = (nodeId: string): JoinRequest => ({
   level: VERSIONS.level,
   joinId: `join-${nodeId}`,
 });
+
+/** test/shut-down-clusters.ts listens here. */
+const CREATED = channel('railkv-tests:cluster');
 
 export class Cluster {
   readonly time = new VirtualTime();
@@ -111,6 +115,7 @@ export class Cluster {
           limits: { ...HOST_LIMITS, ...options.limits },
         }),
     );
+    CREATED.publish(this);
   }
 
   /** Creates, starts and bootstraps a cluster. */

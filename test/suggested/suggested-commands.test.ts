@@ -1,11 +1,11 @@
 /** Checks every railkv command that the manual, the help, the deployment's files and the messages suggest against the real CLI. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { buildProgram } from '../../src/cli/program.js';
 import { FakeTerminal } from '../../src/cli/testing/fakes.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { readPage } from '../markdown.js';
 import { projectFiles } from '../project-files.js';
@@ -26,7 +26,7 @@ const SURROUNDINGS =
 const OMISSION = /missing|required|was given|was specified|^Usage:/;
 
 function usageErrorsOf(suggestions: readonly Suggestion[]): string[] {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-suggested-'));
+  const folder = temporaryFolder();
   const permission = ['--permission', '--experimental-permission'].find((flag) =>
     process.allowedNodeEnvironmentFlags.has(flag),
   );

@@ -1,8 +1,8 @@
 /** Runs suites on an insecure cluster with a brand and the default rate limits. Tickets come first, because they count the e-mails. */
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from 'vitest';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { freePorts } from '../cluster/node-processes.js';
 import { shareCluster } from './shared-cluster.js';
 
@@ -12,7 +12,7 @@ const LOGO =
 let folder: string;
 
 shareCluster(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-brand-'));
+  folder = temporaryFolder();
   writeFileSync(join(folder, 'logo.svg'), LOGO);
   const brand = {
     name: { en: 'Coast Rail', zh: '海岸铁路' },

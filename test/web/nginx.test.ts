@@ -1,16 +1,16 @@
 /** Runs the shop behind a real nginx with deploy/nginx.conf, in which only the addresses and the certificate are changed. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { request } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RailkvError, type Reason } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { problemResponse } from '../../src/railway/web/api/problem.js';
 import { BODY_BYTES_MAX } from '../../src/railway/web/http/request-guard.js';
 import { TestProvider } from '../../src/railway/web/identity/testing/test-provider.js';
@@ -94,7 +94,7 @@ async function startWithFakeGateways(
   count: number,
   edit = (config: string): string => config,
 ) {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
+  const folder = temporaryFolder();
   const ports = await freePorts(2 + count);
   const servers = ports
     .slice(2)
@@ -277,7 +277,7 @@ describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
   it('answers 95 % of the searches while four gateways restart two at a time', {
     tags: ['campaign'],
   }, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
+    const folder = temporaryFolder();
     const cluster = await startWebCluster();
     onTestFinished(() => cluster.stop());
     const ports = await freePorts(6);
@@ -319,7 +319,7 @@ describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
   });
 
   it('signs a visitor in and out, survives long addresses and many cookies, and outlives a gateway', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
+    const folder = temporaryFolder();
     const ports = await freePorts(4);
     const publicUrl = `https://127.0.0.1:${ports[1]}`;
     const gateways = ports.slice(2).map((port) => `127.0.0.1:${port}`);

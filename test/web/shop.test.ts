@@ -1,11 +1,11 @@
 /** Uses the shop in Chromium, against a real cluster and the sandbox bank. */
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Locator, Page, Route } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
+import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { LANGUAGES, type Language } from '../../src/railway/sales/texts/language.js';
 import { TEXTS_IN } from '../../src/railway/web/shop/texts/texts.js';
 import { addDays } from '../../src/rules/dates.js';
@@ -81,7 +81,7 @@ const CAMPAIGN = { tags: ['campaign'] };
 
 describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'railkv-shop-'));
+    folder = temporaryFolder();
     const [fares, rules] = [join(folder, 'fares'), join(folder, 'rules.yaml')];
     cpSync(join(projectRoot, 'examples/sample-fares'), fares, { recursive: true });
     writeFileSync(join(fares, 'odd.csv'), 'from,to,class,fare,currency\nXXA,XXB,second,10.00,CNY\n');

@@ -50,7 +50,7 @@ export interface SimGateway {
   newView(bytesMax?: number): SearchView;
   /** Runs virtual time until the promise settles. */
   drive<Value>(call: Promise<Value>): Promise<Value>;
-  /** `cluster.run(ms)` lets time pass. Call `cluster.shutDown()` after the test. */
+  /** `cluster.run(ms)` lets time pass. */
   readonly cluster: Cluster;
   /** Its `fares` and `rules` can be replaced. A waiting room needs the sales mode `paid` and `services.rooms.start()`. */
   readonly services: OrderServices;

@@ -107,7 +107,6 @@ describe.skipIf(lacksBrowser)('in Chromium, the staff site', () => {
     vi.restoreAllMocks();
     await staff.close();
     server.close();
-    sim.cluster.shutDown();
   });
 
   it("lists a late train after midnight, leads to it from tonight's, and checks its tickets with a handheld scanner", async () => {

@@ -1,8 +1,8 @@
 /** A temporary folder with a cluster file and the files that it names, in which a test runs `railkv deploy`. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { filesIn } from '../../ops/deploy/folder-files.js';
 import { type FakeApis, FakeTerminal, type Ran, runWith } from './fakes.js';
 
@@ -18,7 +18,7 @@ interface DeployJson {
 }
 
 export class TrialSite {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'railkv-site-'));
+  readonly #folder = temporaryFolder();
   nowMs = Date.now();
 
   constructor(clusterFile: string) {

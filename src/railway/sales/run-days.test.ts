@@ -1,5 +1,5 @@
 /** Lists the runs of a day from a simulated cluster. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import type { Cluster } from '../../../test/sim/cluster.js';
 import { connect } from '../../../test/sim/split-world.js';
 import { trainOnSale } from '../../../test/sim/train-on-sale.js';
@@ -40,7 +40,6 @@ beforeAll(async () => {
       );
     }
 });
-afterAll(() => cluster.shutDown());
 
 async function listed(date: string): Promise<string> {
   const names: string[] = [];

@@ -2,7 +2,6 @@ import {
   chmodSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -11,20 +10,19 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
 import { rateLimitRefusals } from '../../edge/identity/audit-rate-limit.js';
+import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { DAY_MS } from '../../rules/dates.js';
 import { DEFAULT_LIMITS } from '../config/limits.js';
 import { type AuditLimits, AuditLog } from './audit-log.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'railkv-audit-'));
+const directory = temporaryFolder();
 beforeEach(() => mkdirSync(directory, { recursive: true }));
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const rotatingAt = (fileBytes: number, more: Partial<AuditLimits> = {}): AuditLimits => ({
   ...DEFAULT_LIMITS,
@@ -217,7 +215,7 @@ describe('the audit log', () => {
   });
 
   it('ends the process when it cannot be written', async () => {
-    const blocked = mkdtempSync(join(tmpdir(), 'railkv-audit-'));
+    const blocked = temporaryFolder();
     writeFileSync(join(blocked, 'audit'), 'a file where the folder should be');
     const ended: string[] = [];
     const env = {

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../../src/env/testing/temporary-folder.js';
 import type { PlantedBug } from './catalogue.js';
 import { changedSince } from './changed.js';
 
@@ -20,7 +20,7 @@ it.each([
   ['test/sim/checker.ts', "fail('Other');\n", 0],
   ['test/sim/planted/bugs/bug.patch', '-b(3);\n', 1],
 ])('a change of %s to %j selects %i planted bugs', (path, text, count) => {
-  const root = mkdtempSync(join(tmpdir(), 'railkv-changed-'));
+  const root = temporaryFolder();
   for (const [name, content] of Object.entries(FILES)) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), content);

@@ -1,17 +1,15 @@
 /** Fare folders and a timetable in memory, for the tests of fares. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import type { Line, RunDetail, RunKey, RunSummary, Station, StationLines } from '../../../client/index.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { foldName } from '../../../rules/stations/station-names.js';
 
 export type Files = Readonly<Record<string, string | Buffer>>;
 
 /** Writes files to a temporary folder, which is removed after the test. */
 export function folderWith(files: Files): string {
-  const folder = mkdtempSync(join(tmpdir(), 'railkv-fares-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), content);

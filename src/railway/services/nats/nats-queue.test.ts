@@ -1,7 +1,6 @@
 /** The queue in a real NATS server. Where none is installed, these tests are reported as not run. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
@@ -11,6 +10,7 @@ import { lacksProgram } from '../../../../test/prerequisites.js';
 import { until } from '../../../../test/until.js';
 import type { OutboxTask } from '../../../client/ledger/ledger-api.js';
 import { testEnv } from '../../../edge/grpc/testing.js';
+import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
 import { QueuedOrders } from '../notifications/queued-orders.js';
 import { FakeLedger, orderOf } from '../notifications/testing/fake-ledger.js';
 import { openNatsLink, subjectOf } from './nats-link.js';
@@ -21,7 +21,7 @@ const CLUSTER = 'main.eu-1';
 const STREAM = 'railkv-main_eu-1';
 
 class Broker {
-  readonly #directory = mkdtempSync(join(tmpdir(), 'railkv-nats-'));
+  readonly #directory = temporaryFolder();
   #process: ChildProcess | undefined;
 
   constructor(readonly port: number) {}

@@ -1,5 +1,5 @@
 import type { Hono } from 'hono';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { flatFares } from '../../../../test/sim/order-services.js';
 import { runOf } from '../../../../test/sim/split-world.js';
 import { checkedBody } from '../../../../test/web/openapi-check.js';
@@ -22,7 +22,6 @@ beforeEach(async () => {
   app = apiApp(sim.gateway, sim.sales, headerIdentity);
   offer = (await get<'offerList'>(SEARCH)).data[0]!.id;
 });
-afterEach(() => sim.cluster.shutDown());
 
 interface Sent {
   readonly body?: unknown;

@@ -1,5 +1,5 @@
 import type { Hono } from 'hono';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { beforeAll, expect, it, vi } from 'vitest';
 import { checkedBody } from '../../../../test/web/openapi-check.js';
 import { headerIdentity, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
 import { RailkvError } from '../../../client/index.js';
@@ -16,7 +16,6 @@ beforeAll(async () => {
   const keys = new KeyAccess(new TokenClients(async () => sim.railway, clock), undefined, clock, 1);
   app = apiApp(sim.gateway, sim.sales, headerIdentity, keys);
 });
-afterAll(() => sim.cluster.shutDown());
 
 async function send(method: string, path: string, body?: object, headers: Record<string, string> = {}) {
   const response = await app.request(`/v1${path}`, {

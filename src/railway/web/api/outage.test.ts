@@ -1,5 +1,5 @@
 /** Reads of keys and orders over HTTP while no group has a quorum. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { FARE, headerIdentity, simGateway } from '../../../../test/web/sim-gateway.js';
 import { TokenClients } from '../identity/token-clients.js';
 import { apiApp } from './app.js';
@@ -8,7 +8,6 @@ import type { Json } from './resources.js';
 
 it('a key and an order are read only with read=stale, which the error names', async () => {
   const sim = await simGateway({ nodes: 3, replicas: 3, ackQuorum: 2 });
-  onTestFinished(() => sim.cluster.shutDown());
   const { clock } = sim.gateway;
   const keys = new KeyAccess(new TokenClients(async () => sim.railway, clock), undefined, clock, 1);
   const app = apiApp(sim.gateway, sim.sales, headerIdentity, keys);

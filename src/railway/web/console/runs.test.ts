@@ -1,5 +1,5 @@
 /** Tests the console's list of runs on a simulated cluster. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runOf } from '../../../../test/sim/split-world.js';
 import { textOf } from '../../../../test/web/fake-console.js';
 import {
@@ -37,7 +37,6 @@ beforeAll(async () => {
   const app = consoleApp(gateway, poller, undefined);
   page = async (path) => textOf(await (await app.request(path)).text());
 });
-afterAll(() => sim.cluster.shutDown());
 
 describe('the list of runs', () => {
   it('shows the delay, the seats sold and the state of the sale', async () => {

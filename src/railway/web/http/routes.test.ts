@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { headerIdentity, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
 import { apiApp } from '../api/app.js';
 import { shopApp } from '../shop/app.js';
@@ -7,7 +7,6 @@ let sim: SimGateway;
 beforeAll(async () => {
   sim = await simGateway();
 });
-afterAll(() => sim.cluster.shutDown());
 
 it.each([
   ['settle', 'POST', ['/v1/orders/7/payment', '/v1/orders/7/cancel', '/zh/orders/7/refund', '/en/orders/7']],

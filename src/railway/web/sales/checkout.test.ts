@@ -1,5 +1,5 @@
 /** Tests the abilities behind the checkout, through the HTTP API: corrections, saved passengers, terms and free passengers. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { OrderServices } from '../../../../test/sim/order-services.js';
 import { runOf } from '../../../../test/sim/split-world.js';
 import {
@@ -26,7 +26,6 @@ beforeEach(async () => {
   sim = await simGateway();
   offers = (await sim.catalogue.search(JOURNEY)).offers.map(({ id }) => id);
 });
-afterEach(() => sim.cluster.shutDown());
 
 const place = (passengers: readonly OrderPassenger[], more: Partial<OrderRequest> = {}, buyer = ALICE) =>
   sim.sales.place(buyer, {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { flatFares } from '../../../../test/sim/order-services.js';
 import { runOf } from '../../../../test/sim/split-world.js';
 import { FARE, JOURNEY, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
@@ -15,7 +15,6 @@ beforeEach(async () => {
   sim = await simGateway();
   offer = (await sim.catalogue.search(JOURNEY)).offers[0]!.id;
 });
-afterEach(() => sim.cluster.shutDown());
 
 const place = (request: Partial<OrderRequest> = {}): Promise<BuyerOrder> =>
   sim.sales.place(ALICE, {

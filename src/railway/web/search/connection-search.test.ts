@@ -1,5 +1,5 @@
 /** Compares the gateway's connections on partly sold-out trains with a brute-force search over the offers of the leaders. */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { SeededRandom } from '../../../../test/sim/seeded-random.js';
 import { type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
 import { type Offer, RailkvError, type RunKey } from '../../../client/index.js';
@@ -159,7 +159,6 @@ it.each([0, 1, 2].map((at) => FIRST_SEED + at))(
   'plans once, and finds the connections of a brute-force search: seed %i',
   async (seed) => {
     const [sim, random] = [await simGateway({ seed }), new SeededRandom(seed)];
-    onTestFinished(() => sim.cluster.shutDown());
     const { tickets } = sim.railway;
     await publish(sim, random);
     const references: string[] = [];

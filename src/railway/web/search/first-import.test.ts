@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Cluster } from '../../../../test/sim/cluster.js';
 import { lineEntry, publish, RUN } from '../../../../test/sim/sample-commands.js';
 import { connect } from '../../../../test/sim/split-world.js';
@@ -8,7 +8,6 @@ import { SearchView } from './view.js';
 
 it('loads the first timetable within seconds, although it started on an empty cluster', async () => {
   const cluster = await Cluster.start({ seed: 1, nodes: 1, replicas: 1, ackQuorum: 1 });
-  onTestFinished(() => cluster.shutDown());
   const railkv = await connect(cluster, 'gateway');
   const view = new SearchView({ railkv, clock: new NodeClock(cluster.time), log: silentLogger });
   await cluster.finish(view.start());
@@ -21,7 +20,6 @@ it('loads the first timetable within seconds, although it started on an empty cl
 
 it('rarely polls a withdrawn line, but finds a run that is published there without a registration', async () => {
   const cluster = await Cluster.start({ seed: 1, nodes: 1, replicas: 1, ackQuorum: 1 });
-  onTestFinished(() => cluster.shutDown());
   const entry = lineEntry();
   const stations = (entry.stations ?? []).map((station) => ({ ...station, servedUntil: '2000-01-01' }));
   const [group = 0] = await cluster.registerLines([{ ...entry, stations }]);

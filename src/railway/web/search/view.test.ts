@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { CLIENTS } from '../../../../test/sim/network.js';
 import { SearchWorld } from '../../../../test/web/search-world.js';
 import { RailkvError } from '../../../client/index.js';
@@ -14,7 +14,6 @@ const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const QUERY = { from: 'A', to: 'C', date: '2026-12-05' };
 
 let world: SearchWorld;
-afterEach(() => world.sim.cluster.shutDown());
 
 /** Makes every kind of change in a random order, and compares the gateway with the nodes after each. */
 async function explore(seed: number): Promise<void> {

@@ -1,6 +1,6 @@
 /** Tests itineraries, ticket changes and the waitlist as a browser without script uses them, on a simulated cluster. */
 
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { ride, runOf, type Train } from '../../../../test/node/booking-office.js';
 import { flatFares } from '../../../../test/sim/order-services.js';
 import { publish } from '../../../../test/sim/sample-commands.js';
@@ -43,7 +43,6 @@ beforeEach(async () => {
   }
   await sim.sleep(1_000);
 });
-afterEach(() => sim.cluster.shutDown());
 
 const idOf = (train: Train, from: number, to: number): string => offerIdOf(ride(train, from, to).offer);
 const CONNECTION = `/en/book/${idOf('G1', 0, 1)}?onward=${idOf('G5', 1, 3)}`;

@@ -1,5 +1,5 @@
 /** Checks on random railways that every list follows the rule of the sale: each offer gets a quote, or is held at its listed price. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { SeededRandom } from '../../../../test/sim/seeded-random.js';
 import { headerIdentity, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
 import { addDays } from '../../../rules/dates.js';
@@ -18,7 +18,6 @@ const RUNS = Array.from({ length: 16 }, (_, at) => ({ line: 'vale', train: `T${a
 /** Half of the trains go from a to d, and half from b to e. Some stops are closed, and some rides have no fare. */
 async function railway(random: SeededRandom, hopS: number): Promise<SimGateway> {
   const sim = await simGateway();
-  onTestFinished(() => sim.cluster.shutDown());
   const { tickets } = sim.railway;
   await tickets.registerLines([
     { line: 'vale', name: 'vale', stations: CODES.map((code) => ({ code, name: code })) },

@@ -1,5 +1,5 @@
 /** Tests what the shop and the HTTP API show of a train whose cancellation is not confirmed yet. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { runOf } from '../../../../test/sim/split-world.js';
 import { headerIdentity, JOURNEY, simGateway } from '../../../../test/web/sim-gateway.js';
 import { offerListJson, orderJson } from '../api/resources.js';
@@ -10,7 +10,6 @@ const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
 
 it('shows a suspended train as reported cancelled, sells nothing on it, and refunds its tickets without a fee', async () => {
   const sim = await simGateway();
-  onTestFinished(() => sim.cluster.shutDown());
   const alice = new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity), {});
   await (await alice.open(TRAINS)).follow('G1 Second class');
   const order = (await alice.press('Reserve and continue', { document: ['AAAAA1'] })).url;

@@ -1,5 +1,5 @@
 /** Tests the pages and files of sold and ended orders: what they say first, and what a buyer can keep. */
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { runOf } from '../../../../test/sim/split-world.js';
 import {
   FARE,
@@ -37,7 +37,6 @@ beforeEach(async () => {
   alice = new Visitor(shopApp(gateway, sales, headerIdentity));
   api = apiApp(gateway, sales, headerIdentity);
 });
-afterEach(() => sim.cluster.shutDown());
 
 async function hold(train: string, ...documents: string[]): Promise<string> {
   const offer = (await sim.catalogue.search(JOURNEY)).offers.find(({ run }) => run.train === train)?.id;

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   FARE,
   JOURNEY,
@@ -43,7 +43,6 @@ beforeEach(async () => {
   visitor = await new Visitor(staffApp({ gateway, sessions, clients, barcodes })).open('/');
   await visitor.press('Sign in', { token: 'employee-1' });
 });
-afterEach(() => sim.cluster.shutDown());
 
 const openTrain = (path: string, train = order.run.train): Promise<Visitor> =>
   visitor.open(`/en/trains/${path}?${new URLSearchParams({ ...order.run, train })}`);

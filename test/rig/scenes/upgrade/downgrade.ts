@@ -1,3 +1,7 @@
+/**
+ * Follows "Trying an upgrade and taking it back" in docs/upgrading.md. A selling cluster of the previous release is upgraded with its
+ * level held, recovered, downgraded, upgraded and released.
+ */
 import { readFileSync } from 'node:fs';
 import type { RailkvClient } from '../../../../src/client/index.js';
 import { VERSIONS } from '../../../../src/proto/versions.js';

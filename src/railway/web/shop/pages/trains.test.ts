@@ -1,5 +1,5 @@
 /** Tests the search page with the sample timetable, which is published for two days with a gap between them. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import {
   headerIdentity,
   publishSample,
@@ -14,7 +14,6 @@ beforeAll(async () => {
   sim = await simGateway();
   for (const date of ['2026-12-08', '2026-12-11']) await publishSample(sim, date);
 });
-afterAll(() => sim.cluster.shutDown());
 
 const search = (query: Record<string, string>): Promise<Visitor> =>
   new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity)).open(

@@ -1,5 +1,5 @@
 /** The set-up and the steps of a buyer that the tests of the shop share. */
-import { afterEach, beforeEach, vi } from 'vitest';
+import { beforeEach, vi } from 'vitest';
 import { headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../../../test/web/sim-gateway.js';
 import { RailkvError, type Reason } from '../../../../client/index.js';
 import type { Buyer, Identity } from '../../gateway.js';
@@ -20,7 +20,6 @@ export function useShop(): void {
     sim = await simGateway();
     newBrowser();
   });
-  afterEach(() => sim.cluster.shutDown());
 }
 
 export function newBrowser(): void {
