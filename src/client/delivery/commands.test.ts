@@ -339,13 +339,13 @@ describe('a command that may have been done', () => {
   });
 
   test('is not called "refused" either when it is an order whose answer is not kept any longer', async () => {
-    const { clock, cluster, railkv, run } = await onLine();
+    const { cluster, railkv, run } = await onLine();
     cluster.intercept(() => 'executeInSilence');
     const error = await failureOf(run(railkv.tickets.buy(PURCHASE)));
-    const { reference = '' } = error.metadata;
-    cluster.group(2).answers.clear();
+    const { reference = '', requestId = '' } = error.metadata;
+    // A node answers this once the order id is so old that its record may have been swept.
+    cluster.group(2).answers.set(requestId, { requestId, refusal: { reason: 'REQUEST_EXPIRED' } });
     cluster.intercept(() => 'execute');
-    await clock.advance(15 * 60_000);
     const settled = railkv.tickets.settle(reference);
     expect(await failureOf(run(settled))).toMatchObject({
       reason: 'REQUEST_EXPIRED',
