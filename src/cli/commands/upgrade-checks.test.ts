@@ -20,7 +20,7 @@ async function doctor(clusterLevel: number, text: string, ...more: string[]) {
     },
     operations: {
       nodes: async () => ({ nodes: [] }) as never,
-      operators: async () => ({ operators: [], more: false }) as never,
+      operators: async () => ({ operators: [], more: false }),
     },
     tickets: sampleTimetable(),
   });

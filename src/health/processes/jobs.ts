@@ -22,7 +22,7 @@ export interface JobView {
 }
 
 /** Returns the latest list that a node has, because machines get their folders at different times. */
-export function deployedOf(nodes: readonly NodeView[]): NodeStatus['deployed'] {
+function deployedOf(nodes: readonly NodeView[]): NodeStatus['deployed'] {
   return nodes.flatMap(({ status }) => status?.deployed ?? []).sort((a, b) => b.changedMs - a.changedMs)[0];
 }
 

@@ -18,7 +18,7 @@ interface NodeAddresses {
 }
 
 /** Returns a host of the node that is not a loopback address, if it has one. */
-export function reachableHostOf({ client, peer = client, listen }: NodeAddresses): string | undefined {
+function reachableHostOf({ client, peer = client, listen }: NodeAddresses): string | undefined {
   const hosts = [...[peer, client].map((address) => parseAddress(address)?.host), listen];
   return hosts.find((host) => host !== undefined && !isLoopback(host));
 }

@@ -12,7 +12,7 @@ import { VERSIONS } from '../../proto/versions.js';
 export const LEVEL_HOLD_KEY = 'railkv/level-hold';
 
 /** The end of the message of every VERSION_TOO_OLD error that is caused by the cluster level. */
-export const UNLESS_HELD = 'unless the level is held (railkv status shows the nodes to upgrade, and a hold)';
+const UNLESS_HELD = 'unless the level is held (railkv status shows the nodes to upgrade, and a hold)';
 
 /** A feature that the previous release lacks: its name in an error message, and a test for the commands that use it. */
 export type NewFeature<Command> = readonly [name: string, isUsedBy: (command: Command) => boolean];

@@ -16,7 +16,7 @@ export interface KnownCluster {
   /** The reason why this node must not start again. It is empty unless the node was removed. */
   readonly removed: string;
   readonly nodes: readonly NodeAddress[];
-  /** Whether some tickets have a price. Release 0.9 ignores it. */
+  /** Whether some tickets have a price. */
   readonly takesPayments?: boolean;
 }
 

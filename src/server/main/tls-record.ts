@@ -1,6 +1,6 @@
 /**
  * Records in a node's data directory that its cluster uses TLS. Without TLS every caller is an operator, so a start with the wrong
- * cluster file would give all data to any caller. The record is a file of its own, which release 0.9 ignores.
+ * cluster file would give all data to any caller. The record is a file of its own.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
