@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
 import { PLACEMENT } from '../../proto/services.js';
@@ -473,4 +474,17 @@ describe('a seller', () => {
     expect(cluster.commands.length).toBeGreaterThan(1);
     expect(new Set(cluster.commands.map(({ routed }) => routed.buyer))).toEqual(new Set(['bob']));
   });
+});
+
+test('one signal for many calls has one listener while they run, and none afterwards', async () => {
+  const { cluster, railkv, run } = await onLine();
+  const { signal } = new AbortController();
+  const seen = new Set<number>();
+  cluster.intercept(() => {
+    seen.add(getEventListeners(signal, 'abort').length);
+    return 'execute';
+  });
+  await run(Promise.all(Array.from({ length: 20 }, () => railkv.tickets.buy({ ...PURCHASE, signal }))));
+  expect([...seen]).toEqual([1]);
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
