@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs this folder, which `railkv deploy` wrote for one machine. Run it as root on that machine, which needs Node.js 26.
+# Installs this folder, which `railkv deploy` wrote for one machine. Run it as root on that machine, which needs Node.js 26.14 or later.
 # It unpacks railkv and runs `railkv install`, whose options it accepts (--help lists them). Running it again is safe.
 set -eu
 umask 022
@@ -21,8 +21,8 @@ fail() { echo "error: $1" >&2; exit 2; }
 command -v node > /dev/null || fail "node is not on the PATH: install Node.js 26"
 require_version() {
   version=$("$1" --version)
-  major=${version%%.*}
-  [ "${major#v}" -ge 26 ] || fail "railkv needs Node.js 26 or later, but $1 is $version, and nothing was installed: install Node.js 26"
+  [ "$(printf '%s\n' v26.14.0 "$version" | sort -V | head -n 1)" = v26.14.0 ] ||
+    fail "railkv needs Node.js 26.14 or later, but $1 is $version, and nothing was installed: install the latest Node.js 26"
 }
 require_version "$(command -v node)"
 # The units have systemd's PATH, and cannot read home directories.

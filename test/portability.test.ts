@@ -30,20 +30,20 @@ async function clusterFolder() {
   return { cwd, port: ports[0] };
 }
 
-/** Runs Node.js as if on another platform. The native modules are loaded first, because they select their binaries by the platform. */
+/** Runs Node.js as if on another platform. LevelDB is loaded first, because it selects its binary by the platform. */
 async function runOn(platform: NodeJS.Platform, cwd: string, args: readonly string[]) {
-  const native = `for (const name of ['level', '@node-rs/crc32']) require(require.resolve(name, { paths: [${JSON.stringify(projectRoot)}] }));`;
+  const native = `require(require.resolve('level', { paths: [${JSON.stringify(projectRoot)}] }));`;
   const preload = join(cwd, 'platform.cjs');
   writeFileSync(preload, `${native} Object.defineProperty(process, 'platform', { value: '${platform}' });`);
   const env = { ...process.env, UV_THREADPOOL_SIZE: '16' };
   return await run(process.execPath, ['--require', preload, ...args], { cwd, env });
 }
 
-it('the command refuses an older Node.js', async () => {
-  const older = "data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '24.9.0' })";
+it.each(['24.19.0', '26.13.0'])('the command refuses Node.js %s', async (version) => {
+  const older = `data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '${version}' })`;
   await expect(run(process.execPath, ['--import', older, mainOf(), 'version'])).rejects.toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('railkv needs Node.js 26 or later'),
+    stderr: expect.stringContaining('railkv needs Node.js 26.14 or later'),
   });
 });
 

@@ -2,7 +2,7 @@
 
 import { isCalendarDate, parseDate } from '../text/dates.js';
 import { parseDuration } from '../text/quantities.js';
-import { dateIn, timeIn } from '../text/time-zones.js';
+import { dateIn, localTimeMs, timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 
 /** The two meanings of --date, as the help of every command defines them. */
@@ -54,14 +54,11 @@ export function parseInstant(text: string, timezone: string, nowMs: number): num
       `'${text}' is not a date and a time`,
       "write it as '2026-12-01 08:00' or 'tomorrow 08:00'",
     );
-  const local = `${parseDate(date, dateIn(timezone, nowMs))}T${parseTime(time)}`;
-  const errorAt = (ms: number): number =>
-    Date.parse(`${dateIn(timezone, ms)}T${timeIn(timezone, ms)}Z`) - Date.parse(`${local}Z`);
-  // Correct the estimate twice, because the first may lie on the other side of a clock change.
-  let ms = Date.parse(`${local}Z`);
-  ms -= errorAt(ms);
-  ms -= errorAt(ms);
-  if (errorAt(ms) === 0) return ms;
+  const shown = parseTime(time);
+  const timeS = Date.parse(`1970-01-01T${shown}Z`) / 1_000;
+  const day = parseDate(date, dateIn(timezone, nowMs));
+  const ms = localTimeMs(day, timeS, timezone);
+  if (dateIn(timezone, ms) === day && timeIn(timezone, ms) === shown) return ms;
   throw new UsageError(
     `'${text}' does not exist in ${timezone}, because the clocks go forward`,
     'choose another time',

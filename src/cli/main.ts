@@ -3,12 +3,13 @@
  * The entry point of the railkv command. When it runs as PID 1, which is usual in a container, it would ignore signals that have no
  * handler. It therefore installs handlers first, and only then loads the rest of the program, which takes a while.
  */
+import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 // npm only warns of a wrong version, and the rest of the program would fail with a message that does not name the cause.
-if (Number.parseInt(process.versions.node, 10) < 26) {
+if (process.versions.node.localeCompare('26.14', 'en', { numeric: true }) < 0) {
   console.error(
-    `error: railkv needs Node.js 26 or later, but ${process.execPath} is ${process.version}: install Node.js 26`,
+    `error: railkv needs Node.js 26.14 or later, but ${process.execPath} is ${process.version}: install the latest Node.js 26`,
   );
   process.exit(2);
 }
@@ -22,6 +23,9 @@ if (process.pid === 1) {
 const command = process.argv[2] ?? '';
 const isServer =
   command === 'serve' ? 'UV_THREADPOOL_SIZE' in process.env : ['start', 'services', 'web'].includes(command);
+// The cache of compiled code shortens that start. It is not in the shared temporary folder, where another user could plant code.
+const { HOME, XDG_CACHE_HOME = HOME && `${HOME}/.cache` } = process.env;
+if (!isServer && XDG_CACHE_HOME) module.enableCompileCache(`${XDG_CACHE_HOME}/railkv`);
 const entry = isServer ? './this-process.js' : './bundle/this-process.js';
 const { runThisProcess } = (await import(entry)) as typeof import('./this-process.js');
 await runThisProcess(fileURLToPath(import.meta.url));

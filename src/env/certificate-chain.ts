@@ -125,15 +125,23 @@ function follow(
 export const firstToExpire = ({ links }: Chain): X509Certificate =>
   links.reduce((first, link) => (notAfterMs(link) < notAfterMs(first) ? link : first));
 
-/** The DER of the extension basicConstraints with a path length, which Node.js does not expose. */
-const PATH_LENGTH = /0603551d13(?:0101ff)?040830060101ff0201(..)/;
+const BASIC_CONSTRAINTS = '2.5.29.19';
+/** The DER of `cA: true` and the head of a one-byte `pathLenConstraint`, whose value follows (RFC 5280, 4.2.1.9). */
+const CA_WITH_PATH_LENGTH = Buffer.from('30060101ff0201', 'hex');
+
+/** How many intermediate CAs a certificate allows below itself. */
+function pathLengthOf(certificate: X509Certificate): number {
+  // @types/node lacks this property.
+  const { extensions } = certificate as X509Certificate & { extensions?: { oid: string; value: Buffer }[] };
+  const value = extensions?.find(({ oid }) => oid === BASIC_CONSTRAINTS)?.value;
+  return value?.subarray(0, -1).equals(CA_WITH_PATH_LENGTH) ? value.at(-1)! : Infinity;
+}
 
 /** Returns an issuer that may not sign the links below it, because it is not a CA or allows fewer intermediate CAs. */
 export function overreachingIssuer({ links }: Chain): X509Certificate | undefined {
   const issuers = links.slice(1);
   return issuers.find((issuer, at) => {
     const below = issuers.slice(0, at).filter(({ subject, issuer: signer }) => subject !== signer).length;
-    const [, limit = 'ff'] = PATH_LENGTH.exec(issuer.raw.toString('hex')) ?? [];
-    return (!issuer.ca && !isRoot(issuer)) || below > Number.parseInt(limit, 16);
+    return (!issuer.ca && !isRoot(issuer)) || below > pathLengthOf(issuer);
   });
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from './index.js';
 
@@ -21,12 +21,12 @@ describe('the codec', () => {
     ]);
   });
 
-  it('round-trips every safe integer', () => {
+  it('round-trips every safe integer', async () => {
     const index = fc.oneof(
       fc.maxSafeNat(),
       fc.integer({ min: 0, max: 52 }).map((bits) => 2 ** bits),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(index, (given) => {
         const bytes = pb.Position.encode({ index: given }).finish();
         expect(pb.Position.decode(bytes).index).toBe(given);

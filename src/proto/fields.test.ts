@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Fields } from './fields.js';
 import { pb } from './index.js';
@@ -21,8 +21,8 @@ describe('the fields of an encoded message', () => {
     expect([fields.next(), fields.isMalformed]).toEqual([false, false]);
   });
 
-  it('end promptly for any bytes, and report a malformed message', () => {
-    fc.assert(
+  it('end promptly for any bytes, and report a malformed message', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         const fields = new Fields(bytes);
         let count = 0;

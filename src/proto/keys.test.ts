@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   compareKeys,
@@ -27,16 +27,16 @@ const compareTuples = (a: readonly string[], b: readonly string[]): number => {
 };
 
 describe('keys', () => {
-  it('decode to what was encoded', () => {
-    fc.assert(
+  it('decode to what was encoded', async () => {
+    await fc.assert(
       fc.property(tuple, (components) => {
         expect(decodeKey(encodeKey(SPACE_LINES, components))).toEqual({ space: SPACE_LINES, components });
       }),
     );
   });
 
-  it('have the order of their tuples', () => {
-    fc.assert(
+  it('have the order of their tuples', async () => {
+    await fc.assert(
       fc.property(tuple, tuple, (a, b) => {
         expect(Math.sign(compareKeys(encodeKey(SPACE_LINES, a), encodeKey(SPACE_LINES, b)))).toBe(
           compareTuples(a, b),

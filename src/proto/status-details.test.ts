@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ERROR_DOMAIN, ERRORS, RailkvError, type Reason } from './errors.js';
 import { pb, rpc } from './index.js';
@@ -97,8 +97,8 @@ describe('an error on the wire', () => {
     expect(errorFromStatus(8, 'no more streams', undefined).reason).toBe('SERVER_BUSY');
   });
 
-  it('is decoded without an exception, whatever the bytes', () => {
-    fc.assert(
+  it('is decoded without an exception, whatever the bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 0, max: 20 }), (bytes, code) => {
         expect(errorFromStatus(code, 'm', bytes)).toBeInstanceOf(RailkvError);
       }),
@@ -121,8 +121,8 @@ describe('an error on the wire', () => {
     expect(back).toMatchObject({ reason: 'EPOCH_STALE', retryAfterMs: 10, routes: [] });
   });
 
-  it('has a message that gRPC can send, whatever text it was made of', () => {
-    fc.assert(
+  it('has a message that gRPC can send, whatever text it was made of', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 600 }), fc.nat(600), (text, cut) => {
         const { message } = statusFromFailure({
           reason: 'INTERNAL',

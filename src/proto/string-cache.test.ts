@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { StringCache } from './string-cache.js';
 
-test('a string is decoded correctly whatever is in the cache', () => {
+test('a string is decoded correctly whatever is in the cache', async () => {
   const texts = new StringCache();
   const text = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 30 }),
     fc.constantFrom('南京南', 'G1', '\ufffd', '\0'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (written) => {
       const bytes = Buffer.from(`<${written}>`);
       const expected = bytes.toString('utf8', 1, bytes.length - 1);

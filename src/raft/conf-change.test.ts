@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { changeConfiguration, checkConfiguration, isJoint, isMember, LEAVE_JOINT } from './conf-change.js';
 import type { ConfChange, Configuration } from './message.js';
@@ -112,7 +112,7 @@ test('a configuration that no change could have made ends the process', () => {
   }
 });
 
-test('any sequence of changes keeps the configuration valid, and a joint one has the old and the new voters as its halves', () => {
+test('any sequence of changes keeps the configuration valid, and a joint one has the old and the new voters as its halves', async () => {
   const change = fc.record({
     transition: fc.constantFrom('auto' as const, 'explicit' as const),
     changes: fc.array(
@@ -125,7 +125,7 @@ test('any sequence of changes keeps the configuration valid, and a joint one has
     ackQuorum: fc.integer({ min: 0, max: 4 }),
     context: fc.constant(new Uint8Array(0)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 12 }), (changes) => {
       let settled = three;
       for (const each of changes) {

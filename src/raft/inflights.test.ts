@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Inflights } from './inflights.js';
 
@@ -32,13 +32,13 @@ test('an acknowledgement frees all that lies at or below it', () => {
   expect(window.count).toBe(0);
 });
 
-test('behaves like a list from which items are removed at the front', () => {
+test('behaves like a list from which items are removed at the front', async () => {
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 1, max: 5 }) }),
     fc.record({ free: fc.integer({ min: 0, max: 6 }) }),
     fc.record({ reset: fc.constant(true) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 7 }), fc.array(step, { maxLength: 80 }), (size, steps) => {
       const window = new Inflights(size, 1_000);
       let list: number[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { kthLargest, quorumSizes, voteOutcome } from './quorum-sizes.js';
 
@@ -24,8 +24,8 @@ describe('the sizes of quorums', () => {
     },
   );
 
-  test('make every election quorum overlap every commit quorum and every other election quorum', () => {
-    fc.assert(
+  test('make every election quorum overlap every commit quorum and every other election quorum', async () => {
+    await fc.assert(
       fc.property(group, ({ voters, d }) => {
         const { commit, elect } = quorumSizes(voters, d);
         expect(commit + elect).toBeGreaterThan(voters);
@@ -34,8 +34,8 @@ describe('the sizes of quorums', () => {
     );
   });
 
-  test('make the read quorum the smallest that overlaps every election quorum', () => {
-    fc.assert(
+  test('make the read quorum the smallest that overlaps every election quorum', async () => {
+    await fc.assert(
       fc.property(group, ({ voters, d }) => {
         const { confirm, elect } = quorumSizes(voters, d);
         expect(confirm + elect).toBe(voters + 1);
@@ -58,8 +58,8 @@ describe('a vote', () => {
     expect(voteOutcome(sizes, 4, 1)).toBe('won');
   });
 
-  test('is decided when all have voted', () => {
-    fc.assert(
+  test('is decided when all have voted', async () => {
+    await fc.assert(
       fc.property(group, fc.nat(), ({ voters, d }, seed) => {
         const granted = seed % (voters + 1);
         expect(voteOutcome(quorumSizes(voters, d), granted, voters - granted)).not.toBe('pending');
@@ -68,8 +68,8 @@ describe('a vote', () => {
   });
 });
 
-test('kthLargest agrees with sorting', () => {
-  fc.assert(
+test('kthLargest agrees with sorting', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 9 }), fc.nat(), (values, seed) => {
       const k = 1 + (seed % values.length);
       const sorted = [...values].sort((a, b) => b - a);

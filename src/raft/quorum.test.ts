@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Configuration } from './message.js';
 import { Quorum } from './quorum.js';
@@ -79,7 +79,7 @@ describe('a joint configuration', () => {
   });
 });
 
-test('every read quorum shares a voter with every election quorum', () => {
+test('every read quorum shares a voter with every election quorum', async () => {
   const anyConfiguration = fc
     .tuple(
       fc.integer({ min: 1, max: 6 }),
@@ -96,7 +96,7 @@ test('every read quorum shares a voter with every election quorum', () => {
         1 + (b % m),
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(anyConfiguration, fc.nat({ max: 2 ** 12 - 1 }), (configuration, set) => {
       const inSet = (id: number) => (set & (1 << id)) !== 0;
       const q = quorum(configuration, {});

@@ -37,6 +37,10 @@ function zoneOf(name: string): Zone | undefined {
 /** True if this machine's time zone database has the zone. */
 export const isKnownZone = (name: string): boolean => zoneOf(name) !== undefined;
 
+/** The standard name of a zone, such as America/Chicago for CST. An unknown zone counts as UTC. */
+export const canonicalZone = (name: string): string =>
+  zoneOf(name)?.format.resolvedOptions().timeZone ?? 'UTC';
+
 /** The UTC offset of a zone at an instant, or 0 if the zone is unknown. */
 export function offsetMs(name: string, atMs: number): number {
   const zone = name === '' ? undefined : zoneOf(name);
@@ -52,18 +56,12 @@ export function offsetMs(name: string, atMs: number): number {
   return offset;
 }
 
-/** Returns the instant at which the clocks of `timezone` show `timeS` seconds past midnight on `date`, which is a valid `YYYY-MM-DD`. */
-export function localTimeMs(date: string, timeS: number, timezone: string): number {
-  const asUtc = Date.parse(`${date}T00:00:00Z`) + 1_000 * timeS;
-  // Look up the UTC offset twice, because the first estimate may fall on the other side of a clock change.
-  const about = asUtc - offsetMs(timezone, asUtc);
-  return asUtc - offsetMs(timezone, about);
-}
-
 /**
  * Returns the start of the service day `date` in `timezone`, in milliseconds since the epoch. It is noon minus 12 hours, which is
  * midnight except on days with a daylight saving change (GTFS reference, "Service day").
  */
 export function dayStartMs(date: string, timezone: string): number {
-  return localTimeMs(date, DAY_MS / 2_000, timezone) - DAY_MS / 2;
+  const noonMs = Date.parse(`${date}T12:00:00Z`);
+  // The offset is looked up twice, because noon in UTC may fall on the other side of a clock change.
+  return noonMs - offsetMs(timezone, noonMs - offsetMs(timezone, noonMs)) - DAY_MS / 2;
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
@@ -341,8 +341,8 @@ describe('any log of group 0', () => {
     .array(data.filter(readable), { maxLength: 24 })
     .map((entries) => [encodePlacementEntry({ bootstrap: BOOTSTRAP }, ENVELOPE), ...entries]);
 
-  it('never makes ranges overlap, repeats a replica id or a node in a group, or throws', () => {
-    fc.assert(
+  it('never makes ranges overlap, repeats a replica id or a node in a group, or throws', async () => {
+    await fc.assert(
       fc.property(log, (entries) => {
         const machine = machineOn(new MemoryBucket());
         for (const bytes of entries) applyBytes(machine, bytes);
@@ -356,8 +356,8 @@ describe('any log of group 0', () => {
     );
   });
 
-  it('gives the same rows and answers on a replica that restarts from its rows after any entry', () => {
-    fc.assert(
+  it('gives the same rows and answers on a replica that restarts from its rows after any entry', async () => {
+    await fc.assert(
       fc.property(log, fc.array(fc.boolean(), { minLength: 25, maxLength: 25 }), (entries, restarts) => {
         const steadyStore = new MemoryBucket();
         const store = new MemoryBucket();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type NodeLoad, placeReplicas } from './replica-placement.js';
 
@@ -79,28 +79,24 @@ describe('placing many groups', () => {
     }
   });
 
-  it('does not depend on the order in which nodes are listed, and names no node twice', () => {
+  it('does not depend on the order in which nodes are listed, and names no node twice', async () => {
     const load = fc.record({
       zone: fc.constantFrom('', 'a', 'b'),
       host: fc.constantFrom('', 'x', 'y'),
       replicas: fc.nat(5),
       leads: fc.nat(5),
     });
-    fc.assert(
-      fc.property(
-        fc.array(load, { minLength: 3, maxLength: 8 }),
-        fc.infiniteStream(fc.nat()),
-        (loads, noise) => {
-          const nodes = loads.map((rest, at) => ({ node: `n${at}`, ...rest }));
-          const shuffled = nodes
-            .map((value) => ({ value, weight: noise.next().value as number }))
-            .sort((a, b) => a.weight - b.weight)
-            .map(({ value }) => value);
-          const chosen = placeReplicas(nodes, 3);
-          expect(placeReplicas(shuffled, 3)).toEqual(chosen);
-          expect(new Set(chosen).size).toBe(3);
-        },
-      ),
+    await fc.assert(
+      fc.property(fc.array(load, { minLength: 3, maxLength: 8 }), fc.iterator(fc.nat()), (loads, noise) => {
+        const nodes = loads.map((rest, at) => ({ node: `n${at}`, ...rest }));
+        const shuffled = nodes
+          .map((value) => ({ value, weight: noise.next().value as number }))
+          .sort((a, b) => a.weight - b.weight)
+          .map(({ value }) => value);
+        const chosen = placeReplicas(nodes, 3);
+        expect(placeReplicas(shuffled, 3)).toEqual(chosen);
+        expect(new Set(chosen).size).toBe(3);
+      }),
     );
   });
 });

@@ -3,7 +3,7 @@
  * is corrupt or stored under the wrong key.
  */
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { smallInteger } from '../env/small-integer.js';
 import { smallBytes } from './small-bytes.js';
 

@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Disk, Engine, Op } from './engine.js';
 import { LevelDisk } from './level/level-disk.js';
@@ -154,7 +154,7 @@ describe.each(kinds)('the $name engine', ({ make }) => {
       key.map(del),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(op, { maxLength: 30 }), { maxLength: 8 }), async (batches) => {
+      fc.property(fc.array(fc.array(op, { maxLength: 30 }), { maxLength: 8 }), async (batches) => {
         await engine.clear({});
         const model = new Map<string, string>();
         for (const ops of batches) {

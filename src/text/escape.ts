@@ -29,5 +29,5 @@ export const escapeForTerminal = (text: string): string =>
     .map((part, at) => (at % 2 === 1 ? part : escapeControlsInLines(part)))
     .join('');
 
-/** Matches the codes that picocolors writes for bold, dim, red, green, yellow, cyan and their resets. Other codes could hide text. */
+/** Matches the codes that `styleText` writes for bold, dim, red, green, yellow, cyan and their resets. Other codes could hide text. */
 const COLOUR = new RegExp(`(${String.fromCharCode(27)}\\[(?:1|2|22|31|32|33|36|39)m)`);

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { shellWord } from './shell-word.js';
 import { splitCommands } from './suggested-commands.js';
@@ -55,8 +55,8 @@ describe('the commands in a next step', () => {
     expect(commandsIn(text)).toEqual(commands);
   });
 
-  it('keep a quoted word whole, whatever it contains', () => {
-    fc.assert(
+  it('keep a quoted word whole, whatever it contains', async () => {
+    await fc.assert(
       fc.property(awkward, (name) => {
         fc.pre(!name.endsWith(',')); // A final comma needs no quotes, and is read as the end of a clause.
         const command = `railkv room end ${shellWord(name)} --yes`;
@@ -65,8 +65,8 @@ describe('the commands in a next step', () => {
     );
   });
 
-  it('lose no text, and run nothing but railkv, even if the text was not quoted', () => {
-    const texts = fc.sample(awkward, 2_000).map((text) => `fix it: railkv x ${text}`);
+  it('lose no text, and run nothing but railkv, even if the text was not quoted', async () => {
+    const texts = (await fc.sample(awkward, { numRuns: 2_000 })).map((text) => `fix it: railkv x ${text}`);
     for (const text of texts)
       expect(
         splitCommands(text)

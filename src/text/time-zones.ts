@@ -1,10 +1,26 @@
 /**
- * Formats instants as local dates and times in an IANA time zone. Train times are shown in the time zone of each station. An unknown
+ * Converts between instants and local dates and times in an IANA time zone. Train times are shown in the time zone of each station. An unknown
  * zone counts as UTC, and a later instant as `LAST_INSTANT_MS`, because one run with such a value must not break a list of runs.
  */
 
 import { DAY_MS, LAST_INSTANT_MS } from '../rules/dates.js';
-import { offsetMs } from '../rules/zone-offsets.js';
+import { canonicalZone, offsetMs } from '../rules/zone-offsets.js';
+import { UsageError } from './usage-error.js';
+
+/**
+ * Returns the instant at which the clocks of `timezone` show `timeS` seconds past midnight on `date`. If the clocks go back, that is
+ * the first of the two. If they skip the time, it moves forward by the gap, so 02:30 becomes 03:30.
+ * @param date A valid `YYYY-MM-DD` date.
+ */
+export function localTimeMs(date: string, timeS: number, timezone: string): number {
+  if (typeof Temporal === 'undefined')
+    throw new UsageError(
+      `local times need Temporal, but ${process.execPath} was built without it`,
+      'install an official build of Node.js 26',
+    );
+  const local = Temporal.PlainDateTime.from(date).add({ seconds: timeS });
+  return local.toZonedDateTime(canonicalZone(timezone)).epochMilliseconds;
+}
 
 /** Returns the date (YYYY-MM-DD) in `timezone` at `ms` milliseconds since the epoch. */
 export function dateIn(timezone: string, ms: number): string {

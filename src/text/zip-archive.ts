@@ -1,6 +1,6 @@
 /** Lists a zip archive, and streams its files. An entry cannot unpack to more than its listed size, because yauzl checks that. */
 import { readFile } from 'node:fs/promises';
-import { crc32 } from '@node-rs/crc32';
+import { crc32 } from 'node:zlib';
 import { type Entry, fromBufferPromise, openPromise, type ZipFile } from 'yauzl';
 import { describe } from '../env/describe.js';
 import { FILE_LIMITS, statedLimit } from './file-limits.js';

@@ -1,7 +1,7 @@
 /** Transactions and locks on three real nodes. `ETCD_TRANSACTIONS=10000` lengthens the comparison with etcd. */
 
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { lacksProgram } from '../prerequisites.js';
 import { until } from '../until.js';
@@ -47,7 +47,7 @@ it.skipIf(lacksEtcd)(
       ],
     );
     await until(async () => (await fetch(`${url}/health`).catch(() => undefined))?.ok === true);
-    const all = fc.sample(transactions, Number(process.env['ETCD_TRANSACTIONS'] ?? 1_000));
+    const all = await fc.sample(transactions, { numRuns: Number(process.env['ETCD_TRANSACTIONS'] ?? 1_000) });
     const tags = 25;
     const counts = await Promise.all(
       Array.from({ length: tags }, (_, tag) =>

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { ClassicLevel } from 'classic-level';
 import { decodeRequest } from '../../src/edge/grpc/method-handlers.js';
 import { RailkvError } from '../../src/proto/errors.js';

@@ -1,5 +1,5 @@
 /** Hashes the contents of an entry. The hash is the same in a message, in a log and when the entry is applied. */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import type { Entry } from '../../src/raft/message.js';
 import { writeU53 } from '../../src/store/checksum.js';
 

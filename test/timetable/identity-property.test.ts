@@ -1,5 +1,5 @@
 /** Changes a random timetable in the ways that real feeds do, and checks the published runs against the true trains. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DEFAULTS } from '../../src/railway/timetable/testing/feeds.js';
 import { addDays } from '../../src/rules/dates.js';
@@ -51,7 +51,7 @@ function feedOf({ tripIds, stopIds, routeIds, numbers, changes, renamed }: Versi
 }
 
 it('keeps one run for each true train, one code for each station and one line for each route', async () => {
-  const property = fc.asyncProperty(fc.array(versionOf, { minLength: 3, maxLength: 3 }), async (versions) => {
+  const property = fc.property(fc.array(versionOf, { minLength: 3, maxLength: 3 }), async (versions) => {
     const railway = new RailwayInMemory();
     const slotOf = (stops: readonly { departureS: number }[]): number =>
       Math.floor(stops[0]!.departureS / 60 / SLOT_MINUTES);

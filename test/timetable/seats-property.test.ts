@@ -2,7 +2,7 @@
  * Imports sequences of random feeds that list true trains in pieces, and checks the published runs against those trains. The oracle
  * knows the track and the true departures, and uses none of the import's rules.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RunPlan } from '../../src/client/index.js';
 import { parseLayouts } from '../../src/railway/timetable/layout/layout-file.js';
@@ -177,7 +177,7 @@ function expectEachRideSoldOrNamed(
 
 it('puts no coach on sale twice on one section, and names each ride that is not on sale', async () => {
   const outcomes = new Set<string>();
-  const property = fc.asyncProperty(
+  const property = fc.property(
     forEachTrain(train),
     fc.array(version, { minLength: 1, maxLength: 4 }),
     async (trains, versions) => {

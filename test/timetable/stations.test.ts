@@ -1,5 +1,5 @@
 /** Tests what an import makes of a feed's stations, cities, transfers and branches. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { renderCounts } from '../../src/cli/commands/timetable/import-report.js';
 import { outlineJson, renderOutline } from '../../src/cli/commands/timetable/outline.js';
@@ -344,7 +344,7 @@ it('stores the same as one whole import after further imports of random dates', 
   );
   const six = { minLength: 6, maxLength: 6 };
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(train, six),
       fc.array(row, six),
       fc.array(fc.tuple(fc.nat(4), fc.nat(4)), { minLength: 2, maxLength: 3 }),

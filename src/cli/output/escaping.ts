@@ -4,11 +4,11 @@
  */
 import { escapeControlsInLines, escapeForTerminal } from '../../text/escape.js';
 import type { Terminal } from '../terminal.js';
-import { coloursFor } from './colour.js';
+import { wantsColour } from './colour.js';
 
 export function escaping(terminal: Terminal): Terminal {
   const escaper = (isTty: boolean): ((text: string) => string) =>
-    coloursFor(isTty, terminal.env).isColorSupported ? escapeForTerminal : escapeControlsInLines;
+    wantsColour(isTty, terminal.env) ? escapeForTerminal : escapeControlsInLines;
   const [forOut, forErr] = [escaper(terminal.outIsTty), escaper(terminal.errIsTty)];
   return {
     out: (text) => terminal.out(typeof text === 'string' ? forOut(text) : text),

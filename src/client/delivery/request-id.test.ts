@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../env/seeded-random.js';
 import { expiryOf } from '../../proto/generated-ids.js';
@@ -13,9 +13,9 @@ test('ids are unique, and reproducible from the seed', () => {
   expect(makeOrderId(seededRandom(1), NOW_MS)).toBe(ids[0]);
 });
 
-test('a generated id carries its expiry, rounded up to a second', () => {
+test('a generated id carries its expiry, rounded up to a second', async () => {
   const times = fc.integer({ min: Date.UTC(2022, 0, 1), max: Date.UTC(2072, 0, 1) });
-  fc.assert(
+  await fc.assert(
     fc.property(times, fc.integer(), (notAfterMs, seed) => {
       for (const make of [makeOrderId, makeTimedId]) {
         const id = make(seededRandom(seed), notAfterMs);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareKeys, inRange } from '../../proto/keys.js';
 import type { Route } from './cluster-types.js';
@@ -109,7 +109,7 @@ describe('the route cache', () => {
     expect(cache.leaders.get(1)).toBeUndefined();
   });
 
-  test('whatever is inserted, ranges stay disjoint and a look-up agrees with the last accepted route', () => {
+  test('whatever is inserted, ranges stay disjoint and a look-up agrees with the last accepted route', async () => {
     const anyRoute = fc
       .tuple(
         fc.integer({ min: 1, max: 5 }),
@@ -119,7 +119,7 @@ describe('the route cache', () => {
         fc.nat(3),
       )
       .map(([group, start, length, version, conf]) => route(group, start, start + length, version, conf));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyRoute, { maxLength: 30 }), (routes) => {
         const cache = new RouteCache();
         let model: Route[] = [];

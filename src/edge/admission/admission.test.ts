@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
@@ -68,8 +68,8 @@ describe('a token bucket', () => {
     expect(buckets.take('b')).toBe(0);
   });
 
-  it('never lets more through than burst plus rate times time', () => {
-    fc.assert(
+  it('never lets more through than burst plus rate times time', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 300 }), { maxLength: 200 }), (steps) => {
         let now = 0;
         let through = 0;
@@ -247,8 +247,8 @@ describe('the kind of an encoded command', () => {
       expect(workOf(encoded(body))).toBe('settle');
   });
 
-  it('is sale for malformed bytes, and is determined quickly', () => {
-    fc.assert(
+  it('is sale for malformed bytes, and is determined quickly', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(['sale', 'settle']).toContain(workOf(bytes));
       }),

@@ -182,19 +182,15 @@ async function writeSynced(
   encoder: Transform,
 ): Promise<{ bytes: number; hash: string }> {
   const hash = createHash('sha256');
-  const file = await open(path, 'wx', 0o600);
-  try {
-    await pipeline(source, encoder, async (chunks: AsyncIterable<Buffer>) => {
-      for await (const chunk of chunks) {
-        hash.update(chunk);
-        await file.appendFile(chunk);
-      }
-    });
-    await file.sync();
-    return { bytes: (await file.stat()).size, hash: hash.digest('hex') };
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'wx', 0o600);
+  await pipeline(source, encoder, async (chunks: AsyncIterable<Buffer>) => {
+    for await (const chunk of chunks) {
+      hash.update(chunk);
+      await file.appendFile(chunk);
+    }
+  });
+  await file.sync();
+  return { bytes: (await file.stat()).size, hash: hash.digest('hex') };
 }
 
 /** Checks the hash of a file, and then passes each of its records to `take`. @throws CommandFailed ARCHIVE_CORRUPT, NEWER_FORMAT */

@@ -61,15 +61,11 @@ export async function encodeGroupFile(
 export const groupFilesIn =
   (directory: string): GroupWriter =>
   async (group, chunks, seen) => {
-    const file = await open(join(directory, fileOf(group)), 'w', PRIVATE_FILE);
-    try {
-      // Unlike `write`, `appendFile` fails if a full disk takes only some of the bytes.
-      const saved = await encodeGroupFile(group, chunks, (bytes) => file.appendFile(bytes), seen);
-      await file.sync();
-      return saved;
-    } finally {
-      await file.close();
-    }
+    await using file = await open(join(directory, fileOf(group)), 'w', PRIVATE_FILE);
+    // Unlike `write`, `appendFile` fails if a full disk takes only some of the bytes.
+    const saved = await encodeGroupFile(group, chunks, (bytes) => file.appendFile(bytes), seen);
+    await file.sync();
+    return saved;
   };
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { contrastToWhite, DEFAULT_BRAND, paletteOf } from './brand.js';
 
@@ -9,9 +9,9 @@ it('keeps a dark colour as it is', () => {
   });
 });
 
-it('makes any colour readable as text on its own tint', () => {
+it('makes any colour readable as text on its own tint', async () => {
   expect(contrastToWhite('#767676')).toBeCloseTo(4.54, 2);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 3, maxLength: 3 }), (channels) => {
       const { primary, tint } = paletteOf({
         ...DEFAULT_BRAND,

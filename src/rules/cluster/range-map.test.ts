@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareKeys, inRange, lineKey, prefixEnd, runKey, trainKey } from '../../proto/keys.js';
 import { isEmptyRange, type KeyRange, overlaps, RangeMap } from './range-map.js';
@@ -54,8 +54,8 @@ describe('a range map, against a list searched from end to end', () => {
     fc.record({ kind: fc.constant('delete' as const), start: key }),
   );
 
-  it('never holds overlapping ranges, and its look-ups agree with a plain list', () => {
-    fc.assert(
+  it('never holds overlapping ranges, and its look-ups agree with a plain list', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 40 }),
         fc.array(key, { maxLength: 20 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatOrderReference, parseOrderReference, printedReference } from './order-reference.js';
 
@@ -7,8 +7,8 @@ const part = fc
   .filter((text) => Buffer.from(text).toString() === text);
 
 describe('an order reference', () => {
-  it('parses to the address it was made of, whatever its parts hold', () => {
-    fc.assert(
+  it('parses to the address it was made of, whatever its parts hold', async () => {
+    await fc.assert(
       fc.property(part, part, part, (line, train, orderId) => {
         const address = { line, train, date: '2026-12-01', orderId };
         expect(parseOrderReference(formatOrderReference(address))).toEqual(address);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { refusalsOf, refuseBeyond } from './refused-commands.js';
@@ -31,8 +31,8 @@ it('does not count an unknown field as a command', () => {
   expect(refuseBeyond(0, Buffer.concat([field15, batch([purchase], [purchase])])).refused).toEqual([0, 1]);
 });
 
-it('encodes rejections that the codec can decode', () => {
-  fc.assert(
+it('encodes rejections that the codec can decode', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.maxSafeNat()), fc.nat(300), (sequences, length) => {
       const failure = { reason: 'SERVER_BUSY', message: 'x'.repeat(length) };
       const { outcomes } = pb.OutcomeBatch.decode(refusalsOf(sequences, failure));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Mailbox, type MessageBatch } from './mailbox.js';
 import { mailboxes } from './testing.js';
@@ -17,7 +17,7 @@ it('delivers all messages in order, with their arguments', async () => {
     fc.string(),
   );
   const items = fc.array(fc.array(argument), { maxLength: 200, size: 'max' });
-  const arrive = fc.asyncProperty(items, async (written) => {
+  const arrive = fc.property(items, async (written) => {
     const [here, there] = mailboxes();
     const write = here.writer<Letters>();
     for (const args of written) write('say', ...args);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HeavyHitters } from './heavy-hitters.js';
 
@@ -20,8 +20,8 @@ describe('heavy hitters', () => {
     expect(hitters.top(5, 600_000)).toEqual([]);
   });
 
-  it('keep every name with a share above 1/n', () => {
-    fc.assert(
+  it('keep every name with a share above 1/n', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 500 }), { minLength: 100, maxLength: 400 }), (others) => {
         const hitters = new HeavyHitters(20);
         for (const [at, other] of others.entries()) {

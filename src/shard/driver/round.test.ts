@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_SETTINGS } from '../placement-settings.js';
 import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
@@ -160,7 +160,7 @@ describe('from any initial state', () => {
       }),
       { minLength: 1, maxLength: 25 },
     ),
-    order: fc.infiniteStream(fc.nat({ max: 3 })),
+    order: fc.iterator(fc.nat({ max: 3 })),
   });
 
   function build(drawn: {
@@ -205,8 +205,8 @@ describe('from any initial state', () => {
       return !learner && !damaged && caughtUp && entry !== undefined && entry.node.health !== 'down';
     }).length;
 
-  it('the scheduler converges, balanced and isolated, and never drops below the initial or wanted replica count', () => {
-    fc.assert(
+  it('the scheduler converges, balanced and isolated, and never drops below the initial or wanted replica count', async () => {
+    await fc.assert(
       fc.property(view, (drawn) => {
         const sim = build(drawn);
         const order = drawn.order[Symbol.iterator]();

@@ -2,7 +2,7 @@
  * Generates valid and invalid commands about nodes, settings and operators (placement operations), for property tests of the placement
  * driver's group (group 0).
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { pb } from '../../proto/index.js';
 import { ENVELOPE } from './machine.js';
 

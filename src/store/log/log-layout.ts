@@ -8,7 +8,7 @@
  * An entry's "chain" is the CRC32C of its key, term, type and data, seeded with the chain of the previous entry. An entry that is
  * corrupt, lost or from another log therefore breaks the chain.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../raft/ids.js';
 import type { Entry, HardState } from '../../raft/message.js';
 import { readU32, readU53, verifyChecksum, withChecksum, writeU32, writeU53 } from '../checksum.js';

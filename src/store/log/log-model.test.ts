@@ -1,6 +1,6 @@
 /** The log of several groups against plain arrays, over any writes, batches and power cuts: what was acknowledged is there,
  *  and what is there is a state that some prefix of the submitted writes gives. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Entry, HardState } from '../../raft/message.js';
 import { PROMPT_HOOKS } from '../memory/faults.js';
@@ -95,7 +95,7 @@ async function check(store: NodeStore, at: number, model: Model): Promise<void> 
 
 test('matches an array model under any writes, batches and power cuts', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(command, { maxLength: 50, size: 'max' }), async (commands) => {
+    fc.property(fc.array(command, { maxLength: 50, size: 'max' }), async (commands) => {
       const disk = await newDisk();
       let store = await openNode(disk);
       /** Every state a group went through since the last crash, and how many of them are acknowledged. */

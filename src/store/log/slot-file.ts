@@ -2,7 +2,7 @@
  * A file that holds one small record in two slots, which are written alternately. If a crash tears one write, the other slot is
  * intact.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { fail } from '../../env/invariant.js';
 import { readU32, readU53, writeU32, writeU53 } from '../checksum.js';
 import type { Disk, SyncedFile } from '../engine.js';

@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { decodeFrames, encodeFrame, SNAPSHOT_FILE_MARK } from './snapshot-file.js';
 

@@ -3,7 +3,7 @@
  * header and the last is the footer. The reader reports the offset of the first corruption, and verifies every row as an install
  * does.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { describe } from '../../env/describe.js';
 import { pb } from '../../proto/index.js';
 import type { GroupMeta } from '../state/group-meta.js';

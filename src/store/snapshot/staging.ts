@@ -3,7 +3,7 @@
  * transfer loses nothing. Rows are written as they arrive. The metadata row is written last and marks the snapshot as complete.
  * At start-up, staged data is deleted unless an `intent` record shows that its install has begun.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { die } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';

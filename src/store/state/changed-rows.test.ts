@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { verifyChecksum } from '../checksum.js';
 import { fromLatin1, toLatin1 } from '../latin1.js';
@@ -9,8 +9,8 @@ const length = fc.oneof(fc.nat(300), fc.integer({ min: 8_180, max: 8_200 }), fc.
 const change = fc.tuple(fc.constantFrom(...'abcdefghijklmnop'), fc.option(length, { nil: undefined }));
 
 describe('changed rows', () => {
-  it('are written with their last value and a checksum, and earlier values do not change', () => {
-    fc.assert(
+  it('are written with their last value and a checksum, and earlier values do not change', async () => {
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 80, size: 'max' }), (changes) => {
         const changed = new ChangedRows();
         const last = new Map<string, string | undefined>();

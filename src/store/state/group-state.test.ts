@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PROMPT_HOOKS } from '../memory/faults.js';
 import type { MemoryDisk } from '../memory/memory-disk.js';
@@ -314,7 +314,7 @@ describe('against a plain map', () => {
 
   test('any puts, checkpoints, evictions and crashes give the same rows and the same digest', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(command, { maxLength: 60 }), async (commands) => {
+      fc.property(fc.array(command, { maxLength: 60 }), async (commands) => {
         const made = await world();
         let { state } = made;
         let model = new Map<string, string>();

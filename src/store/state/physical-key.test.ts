@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { lineKey, prefixEnd, runKey, SPACE_LINES, trainKey } from '../../proto/keys.js';
 import { toLatin1 } from '../latin1.js';
@@ -24,9 +24,9 @@ const range = (start: Uint8Array, end: Uint8Array) => ({ start, end });
 const all = range(Uint8Array.of(SPACE_LINES), Uint8Array.of(SPACE_LINES + 1));
 
 describe('physical keys', () => {
-  test('a row key decodes to its bucket and its row', () => {
+  test('a row key decodes to its bucket and its row', async () => {
     const component = fc.string({ maxLength: 4, unit: fc.constantFrom('a', '\0', '\u00ff', '北') });
-    fc.assert(
+    await fc.assert(
       fc.property(component, component, component, component, (line, train, date, rest) => {
         const row = `r${toLatin1(lineKey(rest)).slice(1)}`;
         for (const bucket of [
@@ -103,8 +103,8 @@ describe('physical keys', () => {
     .filter(([a, b]) => a < b)
     .map(([from, to]): Span => ({ from, to }));
 
-  test('spans meet exactly where they have something in common', () => {
-    fc.assert(
+  test('spans meet exactly where they have something in common', async () => {
+    await fc.assert(
       fc.property(fc.array(span, { maxLength: 3 }), fc.array(span, { maxLength: 3 }), (a, b) => {
         expect(spansOverlap(a, b)).toBe(intersect(a, b).length > 0);
         expect(
@@ -117,10 +117,10 @@ describe('physical keys', () => {
     );
   });
 
-  test('subtracting spans leaves exactly what no other holds', () => {
+  test('subtracting spans leaves exactly what no other holds', async () => {
     const holds = (spans: readonly Span[], key: string) =>
       spans.some(({ from, to }) => from <= key && key < to);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(span, { maxLength: 3 }), fc.array(span, { maxLength: 3 }), (spans, others) => {
         const left = subtract(spans, others);
         for (const key of 'abcdefgh') expect(holds(left, key)).toBe(holds(spans, key) && !holds(others, key));

@@ -1,5 +1,5 @@
 /** Reads and verifies a group's rows as of one checkpoint, either to send them as a snapshot or to scrub them. */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { SnapshotMetadata } from '../../raft/message.js';

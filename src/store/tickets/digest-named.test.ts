@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { T0 } from './testing/commands.js';
@@ -18,8 +18,8 @@ describe('an entry that asks for a digest', () => {
     expect(replica.machine.digestNamed).toBe(false);
   });
 
-  it('changes no row and no answer, however often rows are encoded for it', () => {
-    fc.assert(
+  it('changes no row and no answer, however often rows are encoded for it', async () => {
+    await fc.assert(
       fc.property(randomEntries, fc.integer({ min: 1, max: 5 }), (entries, every) => {
         const plain = new Replica();
         const named = new Replica();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { runKey } from '../../proto/keys.js';
@@ -122,8 +122,8 @@ describe('the machine and the reference model', () => {
     ['while the run is amended, cancelled, and given sale times and blocks', livesOfARun, 200],
     ['while holds are extended', extendedHolds, 100],
     ['while the run is delayed and amended on its way, and then sealed and retired', journeysOfARun, 200],
-  ])('agree on every answer, every seat and every order, %s', (_, lives, numRuns) => {
-    fc.assert(
+  ])('agree on every answer, every seat and every order, %s', async (_, lives, numRuns) => {
+    await fc.assert(
       fc.property(lives, (entries) => {
         let replica = new Replica();
         const reference = new ReferenceModel(publish().publish ?? {}, (order) =>
@@ -146,8 +146,8 @@ describe('the machine and the reference model', () => {
 });
 
 describe('two replicas of one log', () => {
-  it('have the same answers and the same rows, whenever each flushed, trimmed or restarted', () => {
-    fc.assert(
+  it('have the same answers and the same rows, whenever each flushed, trimmed or restarted', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(randomEntries, extendedHolds, livesOfAnOrder, livesOfARun, journeysOfARun),
         (entries) => {
@@ -164,8 +164,8 @@ describe('two replicas of one log', () => {
 });
 
 describe("a run's availability", () => {
-  it('changes only together with its revision, because nodes and gateways cache it by revision', () => {
-    fc.assert(
+  it('changes only together with its revision, because nodes and gateways cache it by revision', async () => {
+    await fc.assert(
       fc.property(fc.oneof(randomEntries, livesOfARun, journeysOfARun), (entries) => {
         let replica = new Replica();
         const cached = new Map<number, pb.RunAvailability.$Properties>();
@@ -195,8 +195,8 @@ describe("a run's availability", () => {
 });
 
 describe('a replica on which no caller waits for answers', () => {
-  it('has the same rows as one that computes the answers', () => {
-    fc.assert(
+  it('has the same rows as one that computes the answers', async () => {
+    await fc.assert(
       fc.property(randomEntries, (entries) => {
         const rows = [true, false].map((tells) => {
           const replica = new Replica();
@@ -216,9 +216,9 @@ describe('a replica on which no caller waits for answers', () => {
 });
 
 describe('bytes that are not an entry', () => {
-  it('never make the machine throw, and never change a seat', () => {
+  it('never make the machine throw, and never change a seat', async () => {
     const range = fc.uint8Array({ maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(range, (bytes) => {
         const replica = new Replica();
         const data = encodeEntry(1, []);

@@ -1,6 +1,5 @@
 /** Builds zip archives and workbooks for tests. */
-import { deflateRawSync } from 'node:zlib';
-import { crc32 } from '@node-rs/crc32';
+import { crc32, deflateRawSync } from 'node:zlib';
 
 export type ArchivedFiles = Readonly<Record<string, string | Uint8Array | undefined>>;
 

@@ -1,5 +1,5 @@
 /** Generates random transactions, and runs each on railkv and on a real etcd, through etcd's JSON gateway. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { KvApi, KvOperation } from '../../../src/client/index.js';
 

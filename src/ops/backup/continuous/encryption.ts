@@ -7,7 +7,7 @@
  * The CRC distinguishes a corrupt object from one that has an unknown key or format.
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { BACKUP_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { BACKUP_KEY_PREFIX, backupKeysIn } from '../../config/backup-key-file.js';

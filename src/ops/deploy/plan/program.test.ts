@@ -25,16 +25,21 @@ const FILES = {
   'project/node_modules/unrelated/package.json': '{ "version": "1.0.0" }',
 };
 
-it('the install script refuses an older Node.js before it unpacks anything', () => {
-  const folder = temporaryFolder();
-  writeFileSync(join(folder, 'node'), '#!/bin/sh\necho v24.9.0\n', { mode: 0o755 });
-  const script = fileURLToPath(new URL('../../../../deploy/install-machine.sh', import.meta.url));
-  const env = { PATH: `${folder}:${process.env['PATH']}` };
-  expect(spawnSync('sh', [script, '--root', folder], { env, encoding: 'utf8' })).toMatchObject({
-    status: 2,
-    stderr: expect.stringMatching(/needs Node.js 26 or later, but .* is v24.9.0, and nothing was installed/),
-  });
-});
+it.each(['v24.19.0', 'v26.13.0'])(
+  'the install script refuses Node.js %s before it unpacks anything',
+  (version) => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'node'), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
+    const script = fileURLToPath(new URL('../../../../deploy/install-machine.sh', import.meta.url));
+    const env = { PATH: `${folder}:${process.env['PATH']}` };
+    expect(spawnSync('sh', [script, '--root', folder], { env, encoding: 'utf8' })).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(
+        `needs Node.js 26.14 or later, but .* is ${version}, and nothing was installed`,
+      ),
+    });
+  },
+);
 
 it('the install script runs the packed program, which has its dependencies and nothing else', () => {
   const folder = temporaryFolder();

@@ -81,7 +81,7 @@ export class Scratch {
   /** Closes the parts in reverse order, and silences their remaining timers. It never throws. */
   async close(): Promise<void> {
     for (let close = this.#closers.pop(); close !== undefined; close = this.#closers.pop()) {
-      const closed = Promise.allSettled([Promise.resolve().then(close)]);
+      const closed = Promise.allSettled([Promise.try(close)]);
       await within<unknown>(realClock, CLOSE_MS_MAX, closed, () => undefined);
     }
     this.#isClosed = true;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { TrainSchedule } from '../../../client/index.js';
 import { addDays } from '../../../rules/dates.js';
@@ -166,11 +166,11 @@ const anyQuery = fc.record({
   ),
 });
 
-it('finds exactly the itineraries that a brute force finds', () => {
+it('finds exactly the itineraries that a brute force finds', async () => {
   const summary = (legs: readonly (Ride | Leg)[]): string =>
     `${legs[0]!.departureMs} ${legs.length} ${legs.at(-1)!.arrivalMs}`;
   const lengths = new Set<number>();
-  fc.assert(
+  await fc.assert(
     fc.property(railway, anyRules, anyQuery, (schedules, rules, query) => {
       const expected = bruteForce(ridesOf(schedules, query), rules, query);
       const found = search(schedules, rules, query);
@@ -187,7 +187,7 @@ it('finds exactly the itineraries that a brute force finds', () => {
   expect([...lengths].sort()).toEqual([1, 2, 3]);
 });
 
-it('follows transfers between particular trains, and avoids full stretches, as a brute force does', () => {
+it('follows transfers between particular trains, and avoids full stretches, as a brute force does', async () => {
   const trains = fc.array(
     fc.nat(8).map((at) => ({ line: 'main', train: `T${at}` })),
     { maxLength: 4 },
@@ -219,7 +219,7 @@ it('follows transfers between particular trains, and avoids full stretches, as a
   );
   const summary = (legs: readonly (Ride | Leg)[]): string =>
     `${legs[0]!.departureMs} ${legs.length} ${legs.at(-1)!.arrivalMs}`;
-  fc.assert(
+  await fc.assert(
     fc.property(
       railway,
       anyRules,

@@ -10,7 +10,7 @@
  * time, which is harmless because reconciliation is idempotent.
  */
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { z } from 'zod';
 import type { KvApi } from '../../../client/api.js';
 import { makeRandomId } from '../../../client/delivery/request-id.js';

@@ -23,6 +23,18 @@ const NIGHT_TRAIN: RunPlan = {
 };
 
 describe('sale rules', () => {
+  it.each([
+    ['America/New_York', '2027-03-14', '03:30-04:00'],
+    ['Europe/Berlin', '2027-03-28', '03:30+02:00'],
+    ['Europe/Berlin', '2027-10-31', '02:30+02:00'],
+    ['CST', '2027-03-14', '03:30-05:00'],
+  ])('open at 02:30 in %s on %s, when the clocks change, at %s', async (zone, date, expected) => {
+    const { saleOf } = await saleSchedule({ opens: { daysAhead: 0, timeS: 9_000 } }, PLAN);
+    const stops = [NIGHT_TRAIN.stops[0]!];
+    const sale = saleOf?.({ ...NIGHT_TRAIN, stops, timezone: zone, dayStartMs: dayStartMs(date, zone) });
+    expect([sale?.opensMs].flat()).toEqual([Date.parse(`${date}T${expected}`)]);
+  });
+
   it("count from each stop's local date, in its time zone, across a clock change", async () => {
     const { saleOf } = await saleSchedule({ opens: { daysAhead: 2, timeS: 3_600 } }, PLAN);
     expect(saleOf?.(NIGHT_TRAIN)).toEqual({

@@ -4,7 +4,7 @@
  *
  * The routes are registered from a list instead of a chain of typed hono calls, because inferring such a chain takes seconds to compile.
  */
-import { crc32 } from '@node-rs/crc32';
+import { crc32 } from 'node:zlib';
 import type { Context } from 'hono';
 import type { z } from 'zod';
 import { RailkvError } from '../../../client/index.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { offerIdOf } from '../../sales/ids.js';
 import { SALE_STATES } from '../../sales/search/search.js';
@@ -50,9 +50,9 @@ const offer = fc
   })
   .map((each) => ({ ...each, id: offerIdOf(each) }) as unknown as PricedOffer);
 
-it('encodes a list of offers as JSON.stringify does, whatever its names', () => {
+it('encodes a list of offers as JSON.stringify does, whatever its names', async () => {
   const place = { stations: [], lines: [], isCity: false, elsewhere: [] };
-  fc.assert(
+  await fc.assert(
     fc.property(few(offer), few(text), (offers, unanswered) => {
       const list = {
         offers: [...offers, ...offers],
@@ -67,7 +67,7 @@ it('encodes a list of offers as JSON.stringify does, whatever its names', () => 
   );
 });
 
-it('encodes a list of itineraries as JSON.stringify does', () => {
+it('encodes a list of itineraries as JSON.stringify does', async () => {
   const itinerary = fc
     .tuple(few(offer, 1), maybe(fc.record({ amount: count, currency: text })))
     .map(([legs, price]) => ({
@@ -78,7 +78,7 @@ it('encodes a list of itineraries as JSON.stringify does', () => {
       arrivalMs: legs.at(-1)!.arrivalMs,
       ...(price && { price }),
     }));
-  fc.assert(
+  await fc.assert(
     fc.property(few(itinerary), timeMs, (itineraries, nextMs) => {
       const list = { itineraries, nextMs, unanswered: [], ageMs: 7 };
       expect(itineraryListBytes(list).toString()).toBe(JSON.stringify(itineraryListJson(list)));

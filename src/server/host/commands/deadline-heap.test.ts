@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DeadlineHeap } from './deadline-heap.js';
 
@@ -28,14 +28,14 @@ describe('the deadline heap', () => {
     expect(heap.size).toBe(0);
   });
 
-  it('agrees with a linear search', () => {
+  it('agrees with a linear search', async () => {
     const step = fc.record({
       key: fc.nat(12),
       due: fc.option(fc.nat(100), { nil: undefined }),
       now: fc.nat(100),
       take: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         const heap = new DeadlineHeap();
         const list = new Map<number, number>();

@@ -1,5 +1,5 @@
 /** Tests amendments that insert stops into a run with orders. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { FACTS_ENTRY_FORMAT } from '../../../proto/versions.js';
@@ -121,7 +121,7 @@ describe('a run that gains stops', () => {
     );
   });
 
-  it('never gives a seat two owners, and answers every retry as before', () => {
+  it('never gives a seat two owners, and answers every retry as before', async () => {
     const step = fc.record({
       does: fc.constantFrom(
         'buy',
@@ -195,6 +195,6 @@ describe('a run that gains stops', () => {
       }
       for (const { command, answer } of bought) expect(answerBytes(replica.one(T0, command))).toBe(answer);
     });
-    fc.assert(property, { seed: 1, numRuns: 60 });
+    await fc.assert(property, { seed: 1, numRuns: 60 });
   });
 });

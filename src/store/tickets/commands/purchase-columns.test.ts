@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { COLUMNS_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT, TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
@@ -76,9 +76,9 @@ function read(
 }
 
 describe('purchases in columns', () => {
-  it('are read as the commands that they were, in their order among the others', () => {
+  it('are read as the commands that they were, in their order among the others', async () => {
     const formats = fc.constantFrom(TERMS_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT, COLUMNS_ENTRY_FORMAT);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(sent, { maxLength: 12 }), formats, (all, format) => {
         const { bytes: _columns, ...columns } = read(all, format, true);
         const { bytes: _commands, ...commands } = read(all, format, false);

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KEY_TREE_BUCKET } from '../../state/physical-key.js';
 import { MemoryBuckets } from '../testing/memory-buckets.js';
@@ -58,7 +58,7 @@ const step = fc.record({
 });
 
 describe('a key tree', () => {
-  it('holds what a Map holds, in rows that do not depend on caching, flushes or restarts', () => {
+  it('holds what a Map holds, in rows that do not depend on caching, flushes or restarts', async () => {
     const property = fc.property(fc.array(step, { maxLength: 25, size: 'max' }), (steps) => {
       const model = new Map<string, { value: string; sweepMs: number }>();
       const steady = new Tree();
@@ -93,7 +93,7 @@ describe('a key tree', () => {
       expect(steady.store.digestOf(KEY_TREE_BUCKET)).toEqual(steady.store.digestOfRows(KEY_TREE_BUCKET));
       expect(steady.tree.dirtyNodes).toBe(0);
     });
-    fc.assert(property, { seed: 1, numRuns: 25 });
+    await fc.assert(property, { seed: 1, numRuns: 25 });
   });
 
   it('keeps its shape and row format, which replicas of different versions must share', () => {

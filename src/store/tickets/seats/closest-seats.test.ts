@@ -1,5 +1,5 @@
 /** Compares the seats of parties with a reference model that tries every set of free seats. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SeededRandom } from '../../../../test/sim/seeded-random.js';
 import type { Company } from './closest-seats.js';
@@ -99,58 +99,61 @@ it.each([
   ['as it was published', PLAIN, true],
   ['after an amendment', AMENDED, true],
   ['whose aisles do not count yet', PLAIN, false],
-])('gives a party the seats that the rules prescribe, in a train %s', (_, layout, prefersOneSideOfAisle) => {
-  const SEGMENTS = 6;
-  const step = fc.record({
-    from: fc.nat(SEGMENTS - 1),
-    length: fc.integer({ min: 1, max: SEGMENTS }),
-    party: fc.array(fc.constantFrom<Preference>(undefined, undefined, 'window', 'aisle'), {
-      minLength: 1,
-      maxLength: 5,
-    }),
-    company: fc.oneof(fc.constant<number[]>([]), fc.array(fc.nat(99), { maxLength: 2 })),
-    refund: fc.option(fc.nat(99), { freq: 2 }),
-  });
-  fc.assert(
-    fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
-      const inventory = new Inventory(layout, SEGMENTS);
-      const sold: { seat: Seat; from: number; to: number }[] = [];
-      const positionOf = ({ name }: Seat): number => layout.find(name)!;
-      for (const { from, length, party, company, refund } of steps) {
-        const to = Math.min(SEGMENTS, from + length);
-        const slacks = new Map<Seat, number>();
-        for (const seat of SEATS) {
-          const own = sold.filter((ticket) => ticket.seat === seat);
-          if (own.some((ticket) => ticket.from < to && from < ticket.to)) continue;
-          const start = Math.max(0, ...own.map((ticket) => ticket.to).filter((stop) => stop <= from));
-          const end = Math.min(SEGMENTS, ...own.map((ticket) => ticket.from).filter((stop) => stop >= to));
-          slacks.set(seat, end - start - (to - from));
+])(
+  'gives a party the seats that the rules prescribe, in a train %s',
+  async (_, layout, prefersOneSideOfAisle) => {
+    const SEGMENTS = 6;
+    const step = fc.record({
+      from: fc.nat(SEGMENTS - 1),
+      length: fc.integer({ min: 1, max: SEGMENTS }),
+      party: fc.array(fc.constantFrom<Preference>(undefined, undefined, 'window', 'aisle'), {
+        minLength: 1,
+        maxLength: 5,
+      }),
+      company: fc.oneof(fc.constant<number[]>([]), fc.array(fc.nat(99), { maxLength: 2 })),
+      refund: fc.option(fc.nat(99), { freq: 2 }),
+    });
+    await fc.assert(
+      fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
+        const inventory = new Inventory(layout, SEGMENTS);
+        const sold: { seat: Seat; from: number; to: number }[] = [];
+        const positionOf = ({ name }: Seat): number => layout.find(name)!;
+        for (const { from, length, party, company, refund } of steps) {
+          const to = Math.min(SEGMENTS, from + length);
+          const slacks = new Map<Seat, number>();
+          for (const seat of SEATS) {
+            const own = sold.filter((ticket) => ticket.seat === seat);
+            if (own.some((ticket) => ticket.from < to && from < ticket.to)) continue;
+            const start = Math.max(0, ...own.map((ticket) => ticket.to).filter((stop) => stop <= from));
+            const end = Math.min(SEGMENTS, ...own.map((ticket) => ticket.from).filter((stop) => stop >= to));
+            slacks.set(seat, end - start - (to - from));
+          }
+          const occupied = SEATS.filter((seat) => !slacks.has(seat));
+          const beside = company.flatMap((at) => occupied[at % occupied.length] ?? []);
+          const seats = inventory.choose(from, to, party, {
+            seats: beside.map(positionOf),
+            prefersOneSideOfAisle,
+          });
+          const names = (positions: readonly number[] | undefined) =>
+            positions?.map((seat) => layout.name(seat)).sort();
+          const expected =
+            (beside.length > 0 ? model(slacks, party, beside, prefersOneSideOfAisle) : undefined) ??
+            (party.length > 1 ? model(slacks, party, [], prefersOneSideOfAisle) : undefined) ??
+            names(inventory.choose(from, to, party));
+          expect(names(seats)).toEqual(expected);
+          expect(seats === undefined).toBe(slacks.size < party.length);
+          for (const position of seats ?? []) {
+            inventory.take(position, from, to, 'sold');
+            sold.push({ seat: SEATS.find(({ name }) => name === layout.name(position))!, from, to });
+          }
+          const [gone] = refund === null ? [] : sold.splice(refund % sold.length, 1);
+          if (gone !== undefined) inventory.release(positionOf(gone.seat), gone.from, gone.to, 'sold');
         }
-        const occupied = SEATS.filter((seat) => !slacks.has(seat));
-        const beside = company.flatMap((at) => occupied[at % occupied.length] ?? []);
-        const seats = inventory.choose(from, to, party, {
-          seats: beside.map(positionOf),
-          prefersOneSideOfAisle,
-        });
-        const names = (positions: readonly number[] | undefined) =>
-          positions?.map((seat) => layout.name(seat)).sort();
-        const expected =
-          (beside.length > 0 ? model(slacks, party, beside, prefersOneSideOfAisle) : undefined) ??
-          (party.length > 1 ? model(slacks, party, [], prefersOneSideOfAisle) : undefined) ??
-          names(inventory.choose(from, to, party));
-        expect(names(seats)).toEqual(expected);
-        expect(seats === undefined).toBe(slacks.size < party.length);
-        for (const position of seats ?? []) {
-          inventory.take(position, from, to, 'sold');
-          sold.push({ seat: SEATS.find(({ name }) => name === layout.name(position))!, from, to });
-        }
-        const [gone] = refund === null ? [] : sold.splice(refund % sold.length, 1);
-        if (gone !== undefined) inventory.release(positionOf(gone.seat), gone.from, gone.to, 'sold');
-      }
-    }),
-    { numRuns: 15 },
-  );
-});
+      }),
+      { numRuns: 15 },
+    );
+  },
+);
 
 /** Sells 1,200 seats over 30 stops to parties of one to five. Eight operations in a hundred are refunds. */
 function randomSale(company: Company | undefined): { segments: number; needlesslySplit: number } {

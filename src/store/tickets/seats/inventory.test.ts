@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { Inventory } from './inventory.js';
@@ -81,7 +81,7 @@ describe('an inventory', () => {
     expect(() => inventory.release(0, 0, 2, 'held')).toThrow(/free seat was released/);
   });
 
-  it('counts like arrays do, over up to 255 segments, through its row and back', () => {
+  it('counts like arrays do, over up to 255 segments, through its row and back', async () => {
     const journeys = (segments: number) =>
       fc.array(
         fc.record({
@@ -95,7 +95,7 @@ describe('an inventory', () => {
     const run = fc
       .constantFrom(1, 2, 3, 31, 32, 33, 34, 63, 64, 65, 70, 128, 255)
       .chain((segments) => fc.record({ segments: fc.constant(segments), steps: journeys(segments) }));
-    fc.assert(
+    await fc.assert(
       fc.property(run, ({ segments, steps }) => {
         const inventory = new Inventory(layout, segments);
         const naive = Array.from({ length: layout.count }, () => new Array<boolean>(segments).fill(false));

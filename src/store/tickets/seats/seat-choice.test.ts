@@ -1,6 +1,6 @@
 /** The choice of seats against its definition, written over every seat of the class with arrays and sorting. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { Inventory } from './inventory.js';
@@ -81,7 +81,7 @@ function choose(free: readonly Free[], party: readonly Preference[]): number[] |
 
 const preference = fc.constantFrom<Preference>(undefined, undefined, 'window', 'aisle');
 
-it('takes the seats that its definition names, whatever was sold and given back before', () => {
+it('takes the seats that its definition names, whatever was sold and given back before', async () => {
   const steps = (segments: number) =>
     fc.array(
       fc.record({
@@ -95,7 +95,7 @@ it('takes the seats that its definition names, whatever was sold and given back 
   const run = fc
     .constantFrom(1, 3, 9, 40)
     .chain((segments) => fc.record({ segments: fc.constant(segments), wishes: steps(segments) }));
-  fc.assert(
+  await fc.assert(
     fc.property(run, ({ segments, wishes }) => {
       const inventory = new Inventory(layout, segments);
       const live: { readonly seat: number; readonly from: number; readonly to: number }[] = [];

@@ -2,7 +2,7 @@
  * Generates random log entries for one small run. The value ranges are so narrow that ids, passengers, seats and deadlines
  * collide often.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { pb } from '../../../proto/index.js';
 import {
   amend,

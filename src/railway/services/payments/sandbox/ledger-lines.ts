@@ -1,5 +1,5 @@
 /** The file format of the sandbox bank's ledger: each line has a CRC-32C checksum and a JSON document. */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { Book, type Line } from './book.js';
 
 /** The ledger file is corrupt. */

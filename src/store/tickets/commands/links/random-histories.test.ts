@@ -1,5 +1,5 @@
 /** Sends linked and waiting orders any commands in any order, including those that no service would send. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { seededRandom, type TestRandom } from '../../../../env/seeded-random.js';
 import type { pb } from '../../../../proto/index.js';
@@ -161,9 +161,9 @@ function play(random: TestRandom): Run {
   return steady.replica.run();
 }
 
-it('money is conserved and the waitlist is fair, through amendments, evictions, restarts, snapshots and splits', () => {
+it('money is conserved and the waitlist is fair, through amendments, evictions, restarts, snapshots and splits', async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noShrink(fc.noBias(fc.nat())), (seed) => {
       for (const { order } of recordsOf(play(seededRandom(seed))).map(({ outcome }) => outcome)) {
         if (order.wasQueued && !isWaiting(order)) seen.add(order.seats.length > 0 ? 'served' : 'unserved');
