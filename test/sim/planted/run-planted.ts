@@ -4,7 +4,7 @@
  */
 
 import { loadavg } from 'node:os';
-import { argumentsOf, baselineTasks } from './baseline.js';
+import { baselineTasks, searchFor } from './baseline.js';
 import { type PlantedBug, readCatalogue, type Stage } from './catalogue.js';
 import { changedSince } from './changed.js';
 import { readLastSeeds, writeLastSeeds } from './last-seeds.js';
@@ -135,8 +135,8 @@ async function findOne(
   try {
     const bench = workshop.plant(bug.name, bug.files);
     try {
-      const args = argumentsOf(bug, lastSeed === undefined ? [] : [lastSeed]);
-      await bench.run([...args, String(firstSeed), String(BUDGET[bug.runs])], (line) => {
+      const further = { first: firstSeed, count: BUDGET[bug.runs] };
+      await bench.run([searchFor(bug, lastSeed === undefined ? [] : [lastSeed], further)], (line) => {
         const tried = JSON.parse(line) as Tried;
         seeds.push(tried.seed);
         if (tried.property === undefined) return true;
