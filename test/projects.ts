@@ -10,7 +10,7 @@ const NOT_FAST = [
   // These three stay fast, so that `npm test` elects a leader, sells a seat, pays for it, loses a node and adds one.
   'test/node/!(three-nodes|orders|members).test.ts',
   'src/cli/commands/deploy/{deploy,install,secrets}.test.ts',
-  'src/railway/web/search/view.test.ts',
+  'src/railway/web/view/view.test.ts',
   'src/railway/web/shop/checkout/{booking,draft}.test.ts',
   'src/raft/random-schedules.test.ts',
   'src/store/{power-cut,log/log-model,tickets/reference-model}.test.ts',

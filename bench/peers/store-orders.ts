@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { contactKey } from '../../src/railway/services/contacts.js';
-import { BuyerOrders, entryOf, type Page } from '../../src/railway/services/orders/buyer-orders.js';
+import { BuyerOrders, entryOf, type Page } from '../../src/railway/services/orders/buyers/buyer-orders.js';
 import { newWebhookSecret } from '../../test/cluster/railway-processes.js';
 import { purchase } from '../cluster/trains.js';
 import type { Open } from '../load/load-process.js';

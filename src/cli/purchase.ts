@@ -240,11 +240,14 @@ export const viewOf = (order: Order, { terminal, timezone }: Invocation): OrderV
   viewOrder({ order }, terminal.now(), timezone);
 
 /** Rethrows `error`. If it reports a passenger who is not in the order, the new message lists the order's passengers. */
-export async function explainMissingPassenger(error: unknown, look: () => Promise<Order>): Promise<never> {
+export async function explainMissingPassenger(
+  error: unknown,
+  readOrder: () => Promise<Order>,
+): Promise<never> {
   if (!(error instanceof RailkvError) || error.reason !== 'ORDER_NOT_FOUND') throw error;
   const { passenger } = error.metadata;
   if (passenger === undefined) throw error;
-  const order = await look().catch((unread: unknown) => {
+  const order = await readOrder().catch((unread: unknown) => {
     if (unread instanceof RailkvError) return undefined;
     throw unread;
   });

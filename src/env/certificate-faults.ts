@@ -108,14 +108,16 @@ function trustFault(chain: Chain, ca: string): string | undefined {
 }
 
 export function dateFaults(chain: Chain, path: string, nowMs: number): CertificateFault[] {
-  const nameOf = (link: X509Certificate): string =>
+  const describeLink = (link: X509Certificate): string =>
     link === chain.links[0] ? path : `the CA ${subjectOf(link)} in the chain of ${path}`;
   const time = (ms: number): string => new Date(ms).toISOString();
   const last = firstToExpire(chain);
   if (notAfterMs(last) <= nowMs)
-    return [{ check: 'expired', why: `${nameOf(last)} expired at ${time(notAfterMs(last))}: renew it` }];
+    return [
+      { check: 'expired', why: `${describeLink(last)} expired at ${time(notAfterMs(last))}: renew it` },
+    ];
   const early = chain.links.find((link) => notBeforeMs(link) > nowMs);
   if (early === undefined) return [];
-  const why = `${nameOf(early)} is not valid before ${time(notBeforeMs(early))}: wait until then, or correct the clock of this machine or of the issuer`;
+  const why = `${describeLink(early)} is not valid before ${time(notBeforeMs(early))}: wait until then, or correct the clock of this machine or of the issuer`;
   return [{ check: 'early', why }];
 }

@@ -48,8 +48,8 @@ function transferRefusal(raft: Raft, to: ReplicaId): TransferRefusal | undefined
   if (progress.learner || !raft.tracker.isIncomingVoter(to)) return 'learner';
   if (raft.leadTransferee === to) return 'inProgress';
   if (!progress.active) return 'targetAway';
-  const heard = (id: ReplicaId) => id === raft.id || raft.tracker.byId.get(id)?.active === true;
-  if (!raft.tracker.quorum.electableBy(heard)) return 'noElectionQuorum';
+  const isActive = (id: ReplicaId) => id === raft.id || raft.tracker.byId.get(id)?.active === true;
+  if (!raft.tracker.quorum.electableBy(isActive)) return 'noElectionQuorum';
   return undefined;
 }
 

@@ -1,6 +1,10 @@
 /** Arithmetic on calendar dates such as `2026-12-01`, which identify runs. It is done in UTC, where every day has 24 hours. */
 
-export const DAY_MS = 86_400_000;
+export const SECOND_MS = 1_000;
+export const MINUTE_MS = 60 * SECOND_MS;
+export const HOUR_MS = 60 * MINUTE_MS;
+export const DAY_MS = 24 * HOUR_MS;
+export const DAY_S = DAY_MS / SECOND_MS;
 /** The latest instant that is displayed as it is, because its year has four digits in every time zone. */
 export const LAST_INSTANT_MS = Date.parse('9999-12-31T00:00:00Z');
 
@@ -16,7 +20,6 @@ export function daysBetween(from: string, to: string): number {
   return from === to ? 0 : Math.round((startMs(to) - startMs(from)) / DAY_MS);
 }
 
-const DAY_S = DAY_MS / 1_000;
 /**
  * The largest daylight saving shift. At a stop in the run's own time zone, a departure more than this far from midnight has a
  * known local date, so no time zone lookup is needed.

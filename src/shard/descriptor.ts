@@ -118,13 +118,13 @@ export function newGroup(
   group: GroupId,
   range: KeyRange,
   nodes: readonly string[],
-  made: { readonly ackQuorum: number; readonly revision: number; readonly createdAtMs: number },
+  creation: { readonly ackQuorum: number; readonly revision: number; readonly createdAtMs: number },
 ): PlacedGroup {
   if (new Set(nodes).size !== nodes.length || nodes.length === 0)
     fail(`group ${group} needs at least one node, and no node twice`);
   const replicas = nodes.map((node, at) => ({ replica: replicaId(0, at + 1), node, learner: false }));
   const fresh = { epoch: FIRST_EPOCH, leader: NO_LEADER, wantedReplicas: 0, placementLearners: [] };
-  return { group, range, replicas, ...fresh, ...made };
+  return { group, range, replicas, ...fresh, ...creation };
 }
 
 /**
@@ -137,8 +137,11 @@ export function placementGroup(nodes: readonly PlacedNode[], createdAtMs = 0): P
     .map((node) => node.node)
     .sort(compareText);
   const ackQuorum = majorityOf(carriers.length);
-  const made = { ackQuorum, revision: 1, createdAtMs };
-  return { ...newGroup(PLACEMENT_GROUP, PLACEMENT_RANGE, carriers, made), wantedReplicas: carriers.length };
+  const creation = { ackQuorum, revision: 1, createdAtMs };
+  return {
+    ...newGroup(PLACEMENT_GROUP, PLACEMENT_RANGE, carriers, creation),
+    wantedReplicas: carriers.length,
+  };
 }
 
 export function nodeToWire(node: PlacedNode): pb.NodeDescriptor {

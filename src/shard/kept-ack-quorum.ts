@@ -41,7 +41,7 @@ export function keptAfter(
   report: pb.GroupReport,
 ): Pick<PlacedGroup, 'keptAckQuorum'> {
   const now = report.ackQuorum;
-  const said = report.keptAckQuorum;
-  const kept = said > 0 ? said : now === ackQuorum ? keptAckQuorum : 0;
+  const reported = report.keptAckQuorum;
+  const kept = reported > 0 ? reported : now === ackQuorum ? keptAckQuorum : 0;
   return kept > now && intent === undefined ? { keptAckQuorum: kept } : {};
 }

@@ -92,13 +92,13 @@ export function placeGroup(
   range: KeyRange,
   replicas: number,
   loads: Loads,
-  made: { readonly ackQuorum: number; readonly revision: number; readonly createdAtMs: number },
+  creation: { readonly ackQuorum: number; readonly revision: number; readonly createdAtMs: number },
 ): PlacedGroup {
   const able = loads.list(replicas);
   const nodes = placeReplicas(able, Math.min(replicas, able.length));
-  if (nodes === undefined || nodes.length < made.ackQuorum)
-    fail(`${able.length} usable nodes are too few for an ack quorum of ${made.ackQuorum}`);
-  const placed = newGroup(group, range, nodes, made);
+  if (nodes === undefined || nodes.length < creation.ackQuorum)
+    fail(`${able.length} usable nodes are too few for an ack quorum of ${creation.ackQuorum}`);
+  const placed = newGroup(group, range, nodes, creation);
   loads.count(placed);
   return placed;
 }

@@ -272,8 +272,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     for (const node of nodes) this.#state.putNode(node);
     const placement = placementGroup(nodes, timeMs);
     const loads = new Loads(nodes, [placement]);
-    const made = { ackQuorum, revision, createdAtMs: timeMs };
-    for (const group of [placement, placeGroup(PLAIN_GROUP, PLAIN_KEYS, defaultReplicas, loads, made)])
+    const creation = { ackQuorum, revision, createdAtMs: timeMs };
+    for (const group of [placement, placeGroup(PLAIN_GROUP, PLAIN_KEYS, defaultReplicas, loads, creation)])
       this.#state.putGroup(withFirstIntent(group, { defaultReplicas, level }));
     const nextGroup = FIRST_LINE_GROUP;
     const defaults = { defaultReplicas, defaultAckQuorum: ackQuorum };
@@ -309,11 +309,11 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (refusal !== undefined) return refusal;
 
     const revision = this.#state.nextRevision;
-    const made = { ackQuorum: head.defaultAckQuorum, revision, createdAtMs: timeMs };
+    const creation = { ackQuorum: head.defaultAckQuorum, revision, createdAtMs: timeMs };
     const first = nextGroupId(head.nextGroup, recoveryEpoch);
     for (const [at, range] of ranges.entries())
       this.#state.putGroup(
-        withFirstIntent(placeGroup(first + at, range, head.defaultReplicas, loads, made), head),
+        withFirstIntent(placeGroup(first + at, range, head.defaultReplicas, loads, creation), head),
       );
     let changed = false;
     for (const { line, name, stations } of linesOf(asked))

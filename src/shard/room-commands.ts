@@ -17,6 +17,7 @@ import {
   remainingMsOf,
   roomSettingsFromWire,
 } from '../rules/orders/rooms.js';
+import { runPath } from '../rules/trains/run-path.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
@@ -100,7 +101,7 @@ function covering(
     if (date === room.date || hasAddedRun(changed, run)) continue;
     const other = rooms.find((each) => hasAddedRun(each, run));
     if (other !== undefined)
-      return `run ${line}/${train}/${date} was already added to waiting room ${other.id}`;
+      return `run ${runPath({ line, train, date })} was already added to waiting room ${other.id}`;
     const addedRuns = [...(changed.addedRuns ?? []), run];
     if (addedRuns.length > ADDED_RUNS_MAX)
       return `a waiting room covers at most ${ADDED_RUNS_MAX} runs of other service dates: create a room for their service date instead`;

@@ -2,9 +2,11 @@
  * Streams the cells of an .xlsx workbook (ECMA-376, part 1, section 18) through a SAX parser. It keeps only cells that have a
  * value, and ignores the ranges and counts that a workbook states, because one formatted cell can make those a billion.
  */
+
 import { posix } from 'node:path';
 import { SAXParser } from 'sax';
 import type { Entry } from 'yauzl';
+import { DAY_MS } from '../rules/dates.js';
 import { FILE_LIMITS, statedLimit } from './file-limits.js';
 import { heapFault } from './heap-guard.js';
 import { cellText, type Sheet, SheetRows } from './sheets.js';
@@ -12,7 +14,6 @@ import { TableError } from './table.js';
 import { ZipArchive, ZipError } from './zip-archive.js';
 
 const COLUMNS_MAX = 16_384;
-const DAY_MS = 86_400_000;
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 

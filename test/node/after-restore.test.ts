@@ -10,7 +10,7 @@ import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { contactKey } from '../../src/railway/services/contacts.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
-import { PendingErasures } from '../../src/railway/services/orders/pending-erasures.js';
+import { PendingErasures } from '../../src/railway/services/orders/buyers/pending-erasures.js';
 import { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
 import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
 import { OPERATOR } from '../../src/railway/services/payments/testing/restorable-shop.js';

@@ -6,7 +6,7 @@ import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
-import { pruneBuyerLists } from '../../src/railway/services/orders/list-pruning.js';
+import { pruneBuyerLists } from '../../src/railway/services/orders/buyers/list-pruning.js';
 import { DifferenceBook } from '../../src/railway/services/payments/difference-book.js';
 import { LOG_KEPT_MS_MAX } from '../../src/rules/retention.js';
 import type { Cluster } from '../sim/cluster.js';

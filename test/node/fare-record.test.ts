@@ -3,7 +3,7 @@ import { beforeEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import type { FareTable } from '../../src/railway/fares/fare-table.js';
-import { FareRecorder, POLL_MS } from '../../src/railway/services/orders/fare-recorder.js';
+import { FareRecorder, POLL_MS } from '../../src/railway/services/orders/fares/fare-recorder.js';
 import type { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';

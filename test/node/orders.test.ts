@@ -5,7 +5,7 @@ import { RailkvError, type RunKey } from '../../src/client/index.js';
 import { sleep } from '../../src/env/sleep.js';
 import { pb } from '../../src/proto/index.js';
 import { DEFAULT_RULES } from '../../src/railway/sales/rules/rules.js';
-import { pageKey } from '../../src/railway/services/orders/list-page.js';
+import { pageKey } from '../../src/railway/services/orders/buyers/list-page.js';
 import { CrashInjector } from '../../src/railway/services/payments/testing/crashing-service.js';
 import { termsOf } from '../../src/railway/services/payments/testing/terms.js';
 import type { Cluster } from '../sim/cluster.js';

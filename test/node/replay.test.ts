@@ -11,7 +11,7 @@ import { type ReplayParts, replay } from '../../src/ops/backup/replay/replay.js'
 import { saveGroups } from '../../src/ops/backup/save-groups.js';
 import { pb } from '../../src/proto/index.js';
 import { lineKey, plainKey, trainKey } from '../../src/proto/keys.js';
-import { savedPassengersKey } from '../../src/railway/services/orders/saved-passengers.js';
+import { savedPassengersKey } from '../../src/railway/services/orders/buyers/saved-passengers.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';

@@ -14,8 +14,8 @@ import { makeNotifications } from '../../src/railway/services/main/make-notifica
 import { factoriesOf } from '../../src/railway/services/main/make-services.js';
 import type { ServiceDependencies } from '../../src/railway/services/main/run-services.js';
 import { readTemplates } from '../../src/railway/services/main/template-files.js';
+import type { Tariff } from '../../src/railway/services/orders/fares/tariff.js';
 import type { Orders } from '../../src/railway/services/orders/orders.js';
-import type { Tariff } from '../../src/railway/services/orders/tariff.js';
 import { PASSENGER_SECRET } from '../../src/railway/services/orders/testing/passenger-secret.js';
 import type { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
 import { BankInMemory } from '../../src/railway/services/payments/testing/bank-in-memory.js';

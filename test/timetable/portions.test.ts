@@ -10,7 +10,7 @@ import { EXIT } from '../../src/proto/exit-codes.js';
 import { previewChanges } from '../../src/railway/timetable/amend/run-changes.js';
 import { TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
 import { parseLayouts } from '../../src/railway/timetable/layout/layout-file.js';
-import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
+import { describeRunKey } from '../../src/railway/timetable/publish/published-runs.js';
 import type { Tally } from '../../src/railway/timetable/publish/tally.js';
 import { DEFAULTS, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { SHARED_SEATS_KEYS } from '../../src/rules/trains/ambiguous-trains.js';
@@ -143,7 +143,8 @@ describe('trips of one train', () => {
 
   it('are reported and left unchanged if an earlier version has published both', async () => {
     const railway = await railwayWith(DIVIDING);
-    for (const plan of (await planOf({ trips: DIVIDING })).runs()) railway.runs.set(nameOf(plan.run), plan);
+    for (const plan of (await planOf({ trips: DIVIDING })).runs())
+      railway.runs.set(describeRunKey(plan.run), plan);
     expect(await railway.import({ trips: DIVIDING })).toMatchObject({
       published: 0,
       differing: [],

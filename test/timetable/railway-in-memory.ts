@@ -13,7 +13,7 @@ import {
 } from '../../src/client/index.js';
 import { isServed } from '../../src/railway/timetable/publish/plan-difference.js';
 import { type PublishValues, publishPlan } from '../../src/railway/timetable/publish/publish-plan.js';
-import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
+import { describeRunKey } from '../../src/railway/timetable/publish/published-runs.js';
 import type { Tally } from '../../src/railway/timetable/publish/tally.js';
 import { readTimetable } from '../../src/railway/timetable/read-timetable.js';
 import { timeOf } from '../../src/railway/timetable/run-names.js';
@@ -100,11 +100,11 @@ export class RailwayInMemory {
         return { lines: [], created: 0 };
       },
       publish: async (plan) => {
-        if (this.runs.has(nameOf(plan.run))) throw new RailkvError('RUN_EXISTS', 'the run exists');
-        this.runs.set(nameOf(plan.run), plan as RunPlan);
+        if (this.runs.has(describeRunKey(plan.run))) throw new RailkvError('RUN_EXISTS', 'the run exists');
+        this.runs.set(describeRunKey(plan.run), plan as RunPlan);
         return {};
       },
-      run: async (run) => ({ ...this.runs.get(nameOf(run)), open: true }) as RunDetail,
+      run: async (run) => ({ ...this.runs.get(describeRunKey(run)), open: true }) as RunDetail,
       previewCancelRun: async () => ({ planVersion: 1 }) as AmendmentPreview,
       runs: (line, { date } = {}) =>
         each(
@@ -149,11 +149,12 @@ export class RailwayInMemory {
   /** Gives each differing run its new plan. */
   amend({ differing }: Tally): void {
     for (const { run, plan } of differing)
-      this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run)), ...plan });
+      this.runs.set(describeRunKey(run), { ...this.runs.get(describeRunKey(run)), ...plan });
   }
 
   cancel(runs: readonly RunKey[]): void {
-    for (const name of runs.map(nameOf)) this.runs.set(name, { ...this.runs.get(name)!, cancelled: true });
+    for (const name of runs.map(describeRunKey))
+      this.runs.set(name, { ...this.runs.get(name)!, cancelled: true });
   }
 
   /** Describes the runs of a date, such as `main 101: A B`. A stop that is closed to passengers is left out. */

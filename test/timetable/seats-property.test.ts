@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RunPlan } from '../../src/client/index.js';
 import { parseLayouts } from '../../src/railway/timetable/layout/layout-file.js';
-import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
+import { describeRunKey } from '../../src/railway/timetable/publish/published-runs.js';
 import type { Tally } from '../../src/railway/timetable/publish/tally.js';
 import { DEFAULTS } from '../../src/railway/timetable/testing/feeds.js';
 import { addDays } from '../../src/rules/dates.js';
@@ -135,8 +135,9 @@ function expectEachCoachOnce(runs: readonly RunPlan[]): void {
         const track = position < JOIN ? from[1] : position >= DIVIDE ? to[1] : '';
         for (const { number } of plan.coaches) {
           const key = `train ${id}, coach ${number}, after ${position}${track}`;
-          const seller = sellers.get(key) ?? nameOf(plan.run);
-          if (seller !== nameOf(plan.run)) expect.fail(`${key} is in ${seller} and in ${nameOf(plan.run)}`);
+          const seller = sellers.get(key) ?? describeRunKey(plan.run);
+          if (seller !== describeRunKey(plan.run))
+            expect.fail(`${key} is in ${seller} and in ${describeRunKey(plan.run)}`);
           sellers.set(key, seller);
         }
       }

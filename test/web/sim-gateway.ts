@@ -14,9 +14,9 @@ import { StaffSessions } from '../../src/railway/web/identity/staff-sessions.js'
 import { TokenClients } from '../../src/railway/web/identity/token-clients.js';
 import { Catalogue } from '../../src/railway/web/sales/catalogue.js';
 import { Sales } from '../../src/railway/web/sales/sales.js';
-import { SearchView } from '../../src/railway/web/search/view.js';
 import { Visitor } from '../../src/railway/web/shop/testing/visitor.js';
 import { staffApp } from '../../src/railway/web/staff/app.js';
+import { SearchView } from '../../src/railway/web/view/view.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { dial, processEnv } from '../sim/connect-over.js';
 import { OrderServices } from '../sim/order-services.js';

@@ -47,8 +47,8 @@ async function turnOn(invocation: Invocation, values: OptionsOf<typeof addOn>): 
   const client = await invocation.client();
   const before = (await client.operations.settings(invocation.call)).maintenance;
   // Repeating the command without options keeps the previous reason and repair setting.
-  const said = values.reason !== undefined || values.repairs !== undefined || !before?.on;
-  const repairs = said ? (values.repairs ?? false) : (before.repairs ?? false);
+  const isSpecified = values.reason !== undefined || values.repairs !== undefined || !before?.on;
+  const repairs = isSpecified ? (values.repairs ?? false) : (before.repairs ?? false);
   const reason = values.reason ?? (before?.on ? (before.reason ?? '') : '');
   const { wait } = values;
   const changed = !before?.on || (before.repairs ?? false) !== repairs || (before.reason ?? '') !== reason;
@@ -57,9 +57,9 @@ async function turnOn(invocation: Invocation, values: OptionsOf<typeof addOn>): 
     ? await watch(invocation, {
         what: 'maintenance',
         again: 'railkv maintenance on',
-        look: async (each, call) => moving((await each.operations.operators({}, call)).operators),
+        poll: async (each, call) => moving((await each.operations.operators({}, call)).operators),
         ended: (operators) => operators.length === 0,
-        say: sayMoving,
+        describe: sayMoving,
       })
     : moving((await client.operations.operators({}, invocation.call)).operators);
   const rest =

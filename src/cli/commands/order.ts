@@ -101,7 +101,7 @@ export function addOrder(parent: Command, cli: Cli): void {
       if (listed) return await showListed(listed, invocation);
       const client = await invocation.client();
       const call = { ...invocation.call, ...readOf(values), ...buyerOf(values) };
-      const look = (of: string): Promise<Order> => client.tickets.order(of, call);
+      const readOrder = (of: string): Promise<Order> => client.tickets.order(of, call);
       if (values.settle !== true)
         return await currentOrder(client, reference, call).then(
           (current) => showWithHistory(client, current, call, invocation),
@@ -110,7 +110,7 @@ export function addOrder(parent: Command, cli: Cli): void {
         );
       const settlement = await client.tickets.settle(reference, { ...invocation.call, ...buyerOf(values) });
       return await settlementResult(
-        await asOfNow(settlement, look, invocation),
+        await asOfNow(settlement, readOrder, invocation),
         reference,
         invocation,
         values.buyer,
@@ -169,13 +169,13 @@ async function showWithHistory(
  */
 async function asOfNow(
   settlement: Settlement,
-  look: (reference: string) => Promise<Order>,
+  readOrder: (reference: string) => Promise<Order>,
   invocation: Invocation,
 ): Promise<Settlement> {
   if (settlement.outcome !== 'done' || settlement.order === undefined || settlement.replayed)
     return settlement;
   try {
-    return { ...settlement, order: await look(settlement.order.reference) };
+    return { ...settlement, order: await readOrder(settlement.order.reference) };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     // The outcome is known, so report it even though the order cannot be read now.

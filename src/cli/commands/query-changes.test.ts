@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Itinerary, ItinerarySearchRequest } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { HOUR_MS } from '../../rules/dates.js';
 import { runWith } from '../testing/fakes.js';
 import { DEPARTURE, sampleOffer } from '../testing/samples.js';
 
 const ARGS = ['query', '--from', 'VNP', '--to', 'HGH', '--date', '2026-12-01', '--changes'];
-const HOUR_MS = 3_600_000;
 const fares = { currency: 'CNY', classes: [{ class: 'second', amount: 10_000 }] };
 const first = { ...sampleOffer(), fares };
 const second = {

@@ -231,7 +231,7 @@ async function waitForAll(invocation: Invocation, target: VoteCounts): Promise<v
   await watch(invocation, {
     what: 'the change of the replication',
     again,
-    async look(client, call) {
+    async poll(client, call) {
       const seen = await readReplication(client, call);
       const open = unfinished(seen, target);
       const total = groupsIn(seen.shapes);
@@ -260,7 +260,7 @@ async function waitForAll(invocation: Invocation, target: VoteCounts): Promise<v
       return { total, left: groupsIn(open), first, waits: `${waits}${remedy}` };
     },
     ended: ({ left }) => left === 0,
-    say: ({ total, left, first, waits }) =>
+    describe: ({ total, left, first, waits }) =>
       `${total - left} of ${plural(total, 'group')} done${waits && `; group ${first} waits: ${waits}`}`,
   });
 }

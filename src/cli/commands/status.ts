@@ -77,7 +77,7 @@ function present(
 ): Result {
   const { view, placement, problems: found, availability } = status;
   const { cluster, nodes, groups } = view;
-  const said = ifAvailable(placement);
+  const placed = ifAvailable(placement);
   const problems = found.map((problem) => ({ ...problem, next: pasteable(problem.next) }));
   const backup = backupOf(view);
   const ignored = ignore.split(',').map((kind) => kind.trim());
@@ -87,7 +87,7 @@ function present(
       `${problems.some(counts) ? colours.red('attention:') : colours.green('ok')} ${hanging(availability.summary, 3, terminal.columns)}\n`,
       renderProblems(problems, counts, colours, terminal.columns),
       `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(view)}\n`,
-      renderNodes(nodes, said, colours, terminal.columns),
+      renderNodes(nodes, placed, colours, terminal.columns),
       `\n${summary(groups)}\n`,
       backup === undefined ? '' : `backup: ${describeBackup(backup)}\n`,
       pasteable(renderLeaderZones(leaderZoneStatuses(view))),
@@ -109,7 +109,7 @@ export function statusJson(
   withGroups: boolean,
 ): Json {
   const { cluster, nodes, groups } = view;
-  const said = ifAvailable(placement);
+  const placed = ifAvailable(placement);
   const backup = backupOf(view);
   return {
     clusterId: cluster.clusterId,
@@ -133,9 +133,9 @@ export function statusJson(
     }),
     problems: problems.filter(isListedAsProblem).map((problem) => ({ ...problem })),
     notes: problems.filter((problem) => !isListedAsProblem(problem)).map((note) => ({ ...note })),
-    maintenance: said === undefined ? null : { ...said.maintenance },
-    operators: said?.operators ?? null,
-    nodes: nodes.map((node) => nodeJson(node, said)),
+    maintenance: placed === undefined ? null : { ...placed.maintenance },
+    operators: placed?.operators ?? null,
+    nodes: nodes.map((node) => nodeJson(node, placed)),
     groupCount: groups.length,
     groupsLed: groups.filter((group) => group.leader !== undefined).length,
     leaderZones: leaderZoneStatuses(view).map((status) => ({ ...status })),

@@ -27,9 +27,9 @@ const NOTHING = '-';
 type Status = NonNullable<NodeView['status']>;
 
 const fromStatus =
-  (say: (status: Status) => string) =>
+  (format: (status: Status) => string) =>
   ({ view: { status } }: Row): string =>
-    status === undefined ? NOTHING : say(status);
+    status === undefined ? NOTHING : format(status);
 
 const moving = ({ driver }: Row): string => (driver === undefined ? NOTHING : movingOf(driver));
 const label =

@@ -208,7 +208,7 @@ export function renderOrder(view: OrderView, colours: Colours): string {
     colours,
   );
   return [
-    `${standing(view, colours)}  ${journeyLine(view)}\n`,
+    `${stateLine(view, colours)}  ${journeyLine(view)}\n`,
     tickets.replace(/^/gm, '  ').replace(/ +$/, ''),
     ...[...amendments(view), ...linkLines(view)].map(
       ([label, text]) => `${colours.yellow(`${label}:`)} ${text}\n`,
@@ -240,7 +240,7 @@ const needsNoPayment = (order: Order): boolean =>
   order.money?.state === 'paid' || payerLink(order) !== undefined;
 
 /** Returns the order's state with the amount that is due or was paid. */
-function standing({ order, price: total, fromZone, confirming }: OrderView, colours: Colours): string {
+function stateLine({ order, price: total, fromZone, confirming }: OrderView, colours: Colours): string {
   const { state, money, holdUntilMs } = order;
   if (money === undefined) return state === 'sold' ? stateOf(order, colours) : stateText(state, colours);
   const price = formatAmount(total, money.currency);

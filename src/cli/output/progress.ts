@@ -58,21 +58,21 @@ function bar(label: string, total: number, columns: number): ProgressMeter {
 }
 
 function lines(terminal: Terminal, label: string, total: number): ProgressMeter {
-  let saidAt = terminal.now();
-  let said = 0;
+  let printedMs = terminal.now();
+  let printed = 0;
   let reached = 0;
-  const say = (note: string): void => {
-    said = reached;
-    saidAt = terminal.now();
+  const print = (note: string): void => {
+    printed = reached;
+    printedMs = terminal.now();
     terminal.err(`${label}: ${reached} of ${total}${note === '' ? '' : `  ${note}`}\n`);
   };
   return {
     update(done, note = '') {
       reached = done;
-      if (terminal.now() - saidAt >= LINE_EVERY_MS) say(note);
+      if (terminal.now() - printedMs >= LINE_EVERY_MS) print(note);
     },
     stop() {
-      if (said !== reached) say('');
+      if (printed !== reached) print('');
     },
   };
 }

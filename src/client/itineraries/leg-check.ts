@@ -73,7 +73,7 @@ const EXCLUDED = 0;
 /** How often each of the two passes of a search plans. Each further plan avoids the obstacles that the earlier ones met. */
 const PLANS_MAX = 4;
 
-const nameOf = ({ line, train, date }: RunKey): string => JSON.stringify([line, train, date]);
+const runCacheKey = ({ line, train, date }: RunKey): string => JSON.stringify([line, train, date]);
 
 /** Unknown fares count as present, so that a search still works while they cannot be read. */
 export const hasFare = (fares: TripFares | undefined, name: string): boolean =>
@@ -185,7 +185,7 @@ export class LegCheck<Leg extends FaredOffer> {
     // A longer ride may have the fare that this one lacks.
     const exact = this.#isAvailable(offer, false);
     if (open || exact)
-      this.#full.set(`${nameOf(run)} ${from.stop} ${to.stop}`, {
+      this.#full.set(`${runCacheKey(run)} ${from.stop} ${to.stop}`, {
         run,
         lateS: EXCLUDED,
         fromStop: from.stop,
@@ -239,9 +239,9 @@ export class LegCheck<Leg extends FaredOffer> {
   }
 
   #note(run: RunKey, lateS: number): void {
-    const known = this.#obstacles.get(nameOf(run))?.lateS;
+    const known = this.#obstacles.get(runCacheKey(run))?.lateS;
     if (known !== EXCLUDED && (lateS === EXCLUDED || lateS > (known ?? 0)))
-      this.#obstacles.set(nameOf(run), { run, lateS });
+      this.#obstacles.set(runCacheKey(run), { run, lateS });
   }
 }
 

@@ -67,12 +67,12 @@ export class Messages {
    */
   async *#givenUp(options: CallOptions): AsyncGenerator<readonly OutboxTask[], void, undefined> {
     const seen = new Set<string>();
-    const nameOf = ({ buyer, order }: OutboxTask): string => `${buyer} ${order.reference}`;
+    const taskKey = ({ buyer, order }: OutboxTask): string => `${buyer} ${order.reference}`;
     const asked = { ...options, kinds: ['messages'], givenUp: true, limit: PAGE_ORDERS } as const;
     for (let fromMs = 0; ;) {
       const { orders, unanswered } = await this.ledger.listOutbox({ ...asked, fromMs });
-      const unseen = orders.filter((task) => !seen.has(nameOf(task)));
-      for (const task of unseen) seen.add(nameOf(task));
+      const unseen = orders.filter((task) => !seen.has(taskKey(task)));
+      for (const task of unseen) seen.add(taskKey(task));
       yield unseen;
       if (unanswered !== undefined && unseen.length === 0) throw notListed(unanswered);
       if (unseen.length === 0) return;

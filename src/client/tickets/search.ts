@@ -9,6 +9,7 @@ import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { SUGGESTIONS_MAX } from '../../rules/stations/station-names.js';
+import { runPath } from '../../rules/trains/run-path.js';
 import type { ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { CallQueue } from '../delivery/call-queue.js';
@@ -225,7 +226,7 @@ export function closestMatches<Found extends Trip>(
     const { line, train, date } = offer.run;
     return {
       offer,
-      run: `${line}/${train}/${date}`,
+      run: runPath({ line, train, date }),
       inexact: Math.sign(first) + Math.sign(last),
       rank: first + last,
       stops: offer.to.stop - offer.from.stop,

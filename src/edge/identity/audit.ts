@@ -15,6 +15,7 @@ import type { Caller } from '../../proto/principal.js';
 import { CLERKS } from '../../proto/roles.js';
 import { ORDERS, queryName, RPCS, type RpcRules, TICKETS } from '../../proto/services.js';
 import { sellerOf } from '../../rules/orders/sellers.js';
+import { runPath } from '../../rules/trains/run-path.js';
 import { bodyField, KIND_OF_FIELD } from '../admission/command-kind.js';
 import { isForOther, namedBuyerId, soldByOf } from './acting-for.js';
 
@@ -126,7 +127,7 @@ function subjectOf(command: pb.Command): string {
   const run = commandRun(command);
   if (run === undefined) return commandPlainKey(command) ?? '';
   const id = commandSubjectId(command);
-  return `${run.line}/${run.train}/${run.date}${id === undefined ? '' : `/${id}`}${detailOf(command)}`;
+  return `${runPath(run)}${id === undefined ? '' : `/${id}`}${detailOf(command)}`;
 }
 
 /** @returns what an administrative command does to its run, with a leading space; empty for other commands */
@@ -220,7 +221,7 @@ interface BuyerRequest {
 }
 
 const referenceOf = ({ run, orderId }: pb.OrderRef): string =>
-  run && orderId ? `${run.line}/${run.train}/${run.date}/${orderId}` : '';
+  run && orderId ? `${runPath(run)}/${orderId}` : '';
 
 const changedContacts = ({ keepEmail, keepWebhook }: pb.Contact): string =>
   [...(keepEmail ? [] : ['email']), ...(keepWebhook ? [] : ['webhook'])].join(' ');

@@ -95,11 +95,11 @@ export async function runChecks(
 
 /** Keeps only the findings that both rounds of checks reported, which filters out transient problems. */
 export function inBoth(first: readonly Diagnosis[], second: readonly Diagnosis[]): readonly Diagnosis[] {
-  const seen = new Set(first.flatMap(({ findings }) => findings.map(nameOf)));
+  const seen = new Set(first.flatMap(({ findings }) => findings.map(findingKey)));
   return second.map(({ check, findings }) => ({
     check,
-    findings: findings.filter((finding) => seen.has(nameOf(finding))),
+    findings: findings.filter((finding) => seen.has(findingKey(finding))),
   }));
 }
 
-const nameOf = ({ kind, subject }: Finding): string => `${kind} ${subject}`;
+const findingKey = ({ kind, subject }: Finding): string => `${kind} ${subject}`;

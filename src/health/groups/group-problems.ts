@@ -30,7 +30,7 @@ export function groupProblems(view: ClusterView, remedies: Remedies): Problem[] 
   ];
 }
 
-const nameOf = ({ group, holds }: GroupView): string => `group ${group} (${holds})`;
+const describeGroup = ({ group, holds }: GroupView): string => `group ${group} (${holds})`;
 
 function withoutLeader(group: GroupView, remedies: Remedies): Problem {
   const step = remedies.forGroup(group);
@@ -43,8 +43,8 @@ function withoutLeader(group: GroupView, remedies: Remedies): Problem {
     subject: `group ${group.group}`,
     message:
       step.action === 'renew-certificate'
-        ? `${nameOf(group)} has no leader that clients can reach`
-        : `${nameOf(group)} has no leader: ${effect}`,
+        ? `${describeGroup(group)} has no leader that clients can reach`
+        : `${describeGroup(group)} has no leader: ${effect}`,
     ...advice(step),
   };
 }
@@ -53,7 +53,7 @@ function refusing(group: GroupView, network: Network, remedies: Remedies): Probl
   return {
     kind: 'sales-refused',
     subject: `group ${group.group}`,
-    message: `${nameOf(group)} refuses sales: ${causeOf(group, network)}`,
+    message: `${describeGroup(group)} refuses sales: ${causeOf(group, network)}`,
     ...advice(remedies.forGroup(group)),
   };
 }
@@ -98,7 +98,7 @@ function diverged(group: GroupView, view: ClusterView): Problem[] {
     {
       kind: 'replicas-differ',
       subject: `group ${group.group}`,
-      message: `${nameOf(group)} has stopped selling: ${dispute}`,
+      message: `${describeGroup(group)} has stopped selling: ${dispute}`,
       ...advice(stepForDiverged(group, view.nodes)),
     },
   ];
@@ -111,8 +111,8 @@ function damaged(group: GroupView): Problem[] {
       kind: 'replica-damaged',
       subject: `group ${group.group} on ${nodeId}`,
       message: status.discarded
-        ? `a recovery has discarded the replica of ${nameOf(group)} on ${nodeId}, which is kept until the group has two voters, so keep that directory`
-        : `the replica of ${nameOf(group)} on ${nodeId} is corrupt and has stopped, so check that disk and keep its directory: ${status.damage}`,
+        ? `a recovery has discarded the replica of ${describeGroup(group)} on ${nodeId}, which is kept until the group has two voters, so keep that directory`
+        : `the replica of ${describeGroup(group)} on ${nodeId} is corrupt and has stopped, so check that disk and keep its directory: ${status.damage}`,
       ...advice({ action: 'wait', until: 'moved', nodes: [nodeId], group: group.group }),
     }));
 }

@@ -99,10 +99,10 @@ function slowWithoutFasterPeer({ node: { nodeId }, status }: NodeView, syncMs: n
 
 /** Finds a skew that is still too small to stop a leader. */
 function skewedClock({ node, status }: NodeView): Problem[] {
-  const heard = (status?.peers ?? []).filter((peer) => peer.heard);
-  const offsets = heard.filter((peer) => Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS);
+  const reachable = (status?.peers ?? []).filter((peer) => peer.heard);
+  const offsets = reachable.filter((peer) => Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS);
   // Report this node only if its clock differs from most of its peers. Otherwise the wrong clock is probably a peer's.
-  if (offsets.length * 2 <= heard.length) return [];
+  if (offsets.length * 2 <= reachable.length) return [];
   return [
     {
       kind: 'clock',

@@ -3,10 +3,10 @@ import { each, fakeClient } from '../../cli/testing/fakes.js';
 import { sampleCluster, sampleNode } from '../../cli/testing/samples.js';
 import type { KvPair } from '../../client/index.js';
 import type { Deployed } from '../../rules/cluster/jobs.js';
+import { HOUR_MS } from '../../rules/dates.js';
 import { type ClusterView, viewCluster } from '../cluster-view.js';
 import { findJobs, jobProblems, missingProcesses, startNode, unstartedBackup } from './jobs.js';
 
-const HOUR_MS = 3_600_000;
 const NOW_MS = 1_000 * HOUR_MS;
 const ago = (hours: number): number => NOW_MS - hours * HOUR_MS;
 

@@ -87,7 +87,8 @@ export class ArchiveFolder implements ArchiveWriter {
       const first = await mkdir(folder, { recursive: true, mode: 0o700 });
       // A new folder survives a power cut only once its parent is synced.
       if (first !== undefined)
-        for (let made = folder; made.startsWith(first); made = dirname(made)) await syncFolder(dirname(made));
+        for (let created = folder; created.startsWith(first); created = dirname(created))
+          await syncFolder(dirname(created));
       const { bavail, bsize } = await statfs(folder);
       if (bavail * bsize < this.freeBytesMin)
         throw unwritable(

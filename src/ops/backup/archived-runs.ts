@@ -1,11 +1,12 @@
 /** Adds the runs of an archive to those of the store, so that the SDK's reports count both. */
+
 import { LRUCache } from 'lru-cache';
 import type { ListedOrder, Order, RailkvClient, RunDetail, RunKey, RunSummary } from '../../client/index.js';
 import { ManyRuns } from '../../client/staff/many-runs.js';
 import { RailkvError } from '../../proto/errors.js';
+import { runPath } from '../../rules/trains/run-path.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { type ArchiveFile, filesIn, readRecords, slugOf } from './archive-files.js';
-import { nameOfRun } from './linked-runs.js';
 
 /** A report reads the runs of a file one after another, so few files have to stay in memory. */
 const CACHED_FILES = 8;
@@ -53,19 +54,19 @@ export async function reportsWithArchive(
       if ('run' in record) {
         const { run } = record.run;
         const runs = byLine.getOrInsertComputed(run.line, () => new Map<string, ArchivedRun>());
-        const isPreferred = !runs.has(nameOfRun(run)) || file.cluster === slugOf(clusterId);
-        select = isPreferred ? () => runs.set(nameOfRun(run), { detail: record.run, file }) : undefined;
+        const isPreferred = !runs.has(runPath(run)) || file.cluster === slugOf(clusterId);
+        select = isPreferred ? () => runs.set(runPath(run), { detail: record.run, file }) : undefined;
         if (hasOrder === undefined) select?.();
       } else if (hasOrder?.(record.order)) select?.();
     });
   }
 
-  const archived = (run: RunKey): ArchivedRun | undefined => byLine.get(run.line)?.get(nameOfRun(run));
+  const archived = (run: RunKey): ArchivedRun | undefined => byLine.get(run.line)?.get(runPath(run));
   const cache = new LRUCache<string, Promise<ListedOrder[]>>({ max: CACHED_FILES });
   const stored = new Set<string>();
   /** `ManyRuns` would skip a listed run that is retired before it is read. */
   const failure = (run: RunKey, error: unknown): unknown =>
-    stored.has(nameOfRun(run)) && error instanceof RailkvError && error.reason === 'RUN_RETIRED'
+    stored.has(runPath(run)) && error instanceof RailkvError && error.reason === 'RUN_RETIRED'
       ? archivedMeanwhile()
       : error;
   const both = new ManyRuns(
@@ -74,8 +75,8 @@ export async function reportsWithArchive(
       async *runs(line, options) {
         const runs = byLine.get(line);
         for await (const summary of tickets.runs(line, options)) {
-          runs?.delete(nameOfRun(summary.run));
-          stored.add(nameOfRun(summary.run));
+          runs?.delete(runPath(summary.run));
+          stored.add(runPath(summary.run));
           yield summary;
         }
         for (const { detail } of runs?.values() ?? []) yield summaryOf(detail);
@@ -96,7 +97,7 @@ export async function reportsWithArchive(
           }
         const orders = cache.get(file.file) ?? ordersIn(file);
         cache.set(file.file, orders);
-        yield* (await orders).filter((order) => nameOfRun(order.run) === nameOfRun(run));
+        yield* (await orders).filter((order) => runPath(order.run) === runPath(run));
       },
     },
     cluster,

@@ -16,13 +16,14 @@ import {
 import { awaitsReconciliation, restoreRecords } from '../../client/kv/restore-records.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
-import { pruneBuyerLists } from '../../railway/services/orders/list-pruning.js';
+import { pruneBuyerLists } from '../../railway/services/orders/buyers/list-pruning.js';
 import { restoreKey } from '../../rules/cluster/restore-record.js';
 import { DAY_MS } from '../../rules/dates.js';
+import { runPath } from '../../rules/trains/run-path.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { dateIn } from '../../text/time-zones.js';
 import type { ArchiveRecord, ArchiveWriter, LineDay } from './archive-files.js';
-import { emptyTrains, nameOfRun, runsLinkedToYounger } from './linked-runs.js';
+import { emptyTrains, runsLinkedToYounger } from './linked-runs.js';
 
 /** The most runs in one file, and in all batches that are in progress. It therefore bounds how many runs stay sealed if a write fails. */
 const BATCH_RUNS_MAX = 64;
@@ -128,7 +129,7 @@ export async function archiveRuns(
   const linked = await runsLinkedToYounger(client, batches, call);
 
   const seal = async (run: RunKey): Promise<RunKey[]> => {
-    const young = linked.get(nameOfRun(run));
+    const young = linked.get(runPath(run));
     if (young !== undefined) {
       const message = `the run has to stay in the store, because it shares a booking with ${young}, which is not old enough`;
       result.kept.push({ ...run, cause: 'linked', message });
@@ -225,7 +226,7 @@ class SoldSeats {
     const { line, train, date } = this.detail.run;
     throw new CommandFailed(
       'ARCHIVE_INCOMPLETE',
-      `the orders of ${line}/${train}/${date} do not match its sold seats, so it was not retired`,
+      `the orders of ${runPath({ line, train, date })} do not match its sold seats, so it was not retired`,
       {
         next: 'verify the replicas: railkv scrub',
       },

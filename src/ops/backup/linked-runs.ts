@@ -2,6 +2,7 @@
  * Finds the runs that are old enough for the archive, but share a booking with a younger run. They must stay in the store, because a
  * refund of the younger ticket needs the payment and the change fees of the other orders.
  */
+
 import {
   type CallOptions,
   parseOrderReference,
@@ -10,6 +11,7 @@ import {
   type RunKey,
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
+import { runPath } from '../../rules/trains/run-path.js';
 import type { LineDay } from './archive-files.js';
 
 const CONCURRENCY = 8;
@@ -19,8 +21,6 @@ interface RunReader {
   readonly tickets: Pick<RailkvClient['tickets'], 'run' | 'runs'>;
   readonly staff: Pick<RailkvClient['staff'], 'orders'>;
 }
-
-export const nameOfRun = ({ line, train, date }: RunKey): string => `${line}/${train}/${date}`;
 
 /** Returns the trains of a line and date whose runs certainly have no orders. */
 export async function emptyTrains(
@@ -51,11 +51,11 @@ export async function runsLinkedToYounger(
 ): Promise<Map<string, string>> {
   const { tickets, staff } = client;
   const read = { ...call, read: 'linearizable' } as const;
-  const oldNames = new Set(old.flatMap(({ runs }) => runs.map(nameOfRun)));
+  const oldNames = new Set(old.flatMap(({ runs }) => runs.map(runPath)));
   const isStored = new Map<string, Promise<boolean>>();
   const isYoung = async ({ line, train, date }: RunKey): Promise<boolean> => {
     const run = { line, train, date };
-    const name = nameOfRun(run);
+    const name = runPath(run);
     if (oldNames.has(name)) return false;
     const known = isStored.getOrInsertComputed(name, () =>
       tickets.run(run, read).then(() => true, ignoreAbsence),
@@ -67,11 +67,11 @@ export async function runsLinkedToYounger(
   const visited = new Set<string>();
   const keepBooking = async (reference: string, young: string): Promise<void> => {
     const address = parseOrderReference(reference);
-    if (address === undefined || !oldNames.has(nameOfRun(address)) || visited.has(reference)) return;
+    if (address === undefined || !oldNames.has(runPath(address)) || visited.has(reference)) return;
     visited.add(reference);
     const keep = async (): Promise<void> => {
       for await (const { links = [] } of staff.orders(address, { ...read, orderId: address.orderId })) {
-        kept.set(nameOfRun(address), young);
+        kept.set(runPath(address), young);
         for (const link of links) await keepBooking(link.reference, young);
       }
     };
@@ -82,8 +82,8 @@ export async function runsLinkedToYounger(
     for await (const { reference, links = [] } of staff.orders(run, { ...read, onlyLinked: true }))
       for (const other of links.flatMap((link) => parseOrderReference(link.reference) ?? [])) {
         if (!(await isYoung(other))) continue;
-        kept.set(nameOfRun(run), nameOfRun(other));
-        if (links.length > 1) await keepBooking(reference, nameOfRun(other));
+        kept.set(runPath(run), runPath(other));
+        if (links.length > 1) await keepBooking(reference, runPath(other));
       }
   };
   await inParallel(old, CONCURRENCY, async (day) => {

@@ -1,7 +1,7 @@
 /** Checks every byte of a snapshot, and that its groups cover the key space without a gap or an overlap. */
 
 import { isPlainSpace } from '../../proto/keys.js';
-import { ALL_PAGES } from '../../railway/services/orders/list-page.js';
+import { ALL_PAGES } from '../../railway/services/orders/buyers/list-page.js';
 import { WITHDRAWAL_KEYS } from '../../rules/cluster/withdrawal-keys.js';
 import { groupsOfRows, type RestoredPoint, takePlacementRows } from '../../server/recovery/restore.js';
 import type { PlacedGroup } from '../../shard/descriptor.js';

@@ -27,7 +27,7 @@ function aroundOf(config: object): Sidecars {
     rules: '',
     freePort: () => Promise.resolve(0),
     wait: () => new Promise((resolve) => setTimeout(resolve, 10)),
-    say: () => {},
+    print: () => {},
   });
 }
 const cluster = { describe: () => Promise.resolve(sampleCluster) };
@@ -92,7 +92,7 @@ it('starts although the cluster is too busy to respond, and reports that the ser
     rules: 'rules.yaml',
     freePort: async () => 1,
     wait: async () => {},
-    say: () => {},
+    print: () => {},
   });
   const { lines } = await around.start({ cluster: { describe } } as unknown as RailkvClient, true);
   expect(lines).toEqual([expect.stringMatching(/may be unavailable: nothing was done in time/)]);

@@ -43,7 +43,7 @@ export interface SidecarOptions {
   readonly rules: string;
   readonly freePort: () => Promise<number>;
   readonly wait: (ms: number) => Promise<void>;
-  readonly say: (text: string) => void;
+  readonly print: (text: string) => void;
 }
 
 const START_TIMEOUT_MS = 20_000;
@@ -157,7 +157,7 @@ export class Sidecars implements SidecarRunner {
   }
 
   #run(id: string, spawn: (log: string) => NodeProcess): Supervisor {
-    const { file, wait, say } = this.options;
+    const { file, wait, print } = this.options;
     const supervisor = new Supervisor({
       nodes: [{ id, config: file.path, log: file.places.logOf(id) }],
       spawn: ({ log }) => spawn(log),
@@ -168,12 +168,12 @@ export class Sidecars implements SidecarRunner {
         this.#deaths.set(id, why);
         if (!this.#isShown) return;
         const cause = id === 'services' ? this.#lastError().cause : undefined;
-        say(`${why}\n${cause === undefined ? '' : `  ${cause}\n`}`);
+        print(`${why}\n${cause === undefined ? '' : `  ${cause}\n`}`);
         if (!willRestart)
-          say(`${id} is not restarted any more: remove the cause, and run railkv start again\n`);
+          print(`${id} is not restarted any more: remove the cause, and run railkv start again\n`);
       },
       onRestart: (_, pid) => {
-        if (this.#isShown) say(`${id} was restarted, as process ${pid ?? '?'}: nothing is lost\n`);
+        if (this.#isShown) print(`${id} was restarted, as process ${pid ?? '?'}: nothing is lost\n`);
       },
     });
     supervisor.start();
@@ -198,7 +198,7 @@ export class Sidecars implements SidecarRunner {
   }
 
   #services(clusterId: string, bank: string | undefined, log: string): NodeProcess {
-    const { file, fareArguments, rules, say } = this.options;
+    const { file, fareArguments, rules, print } = this.options;
     const { path, config } = file;
     const set = config.services;
     const args = [
@@ -216,7 +216,7 @@ export class Sidecars implements SidecarRunner {
     return spawnRailkv(this.options, args, log, (text) => {
       const lines = text.split(/(?<=\n)/);
       for (const line of lines) {
-        if (line.startsWith(MESSAGE)) say(line);
+        if (line.startsWith(MESSAGE)) print(line);
         else {
           appendFileSync(log, line);
           this.#stderr = (this.#stderr + line).slice(-STDERR_KEPT_MAX);

@@ -50,7 +50,7 @@ function sidecarOf(program: string) {
     isFree: async () => true,
     freePort: async () => 9,
     wait: (ms) => sleep(ms > 1_000 ? 300_000 : 1, undefined, { ref: false }),
-    say: (text) => said.push(text),
+    print: (text) => said.push(text),
   });
   onTestFinished(() => sidecar.stop());
   return { sidecar, said };

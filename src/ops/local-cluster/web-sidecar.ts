@@ -21,7 +21,7 @@ export interface WebSidecarOptions {
   readonly isFree: (address: string) => Promise<boolean>;
   readonly freePort: () => Promise<number>;
   readonly wait: (ms: number) => Promise<void>;
-  readonly say: (text: string) => void;
+  readonly print: (text: string) => void;
 }
 
 /** The time for a start, in addition to the configured time for which a gateway may load its view. */
@@ -79,7 +79,7 @@ export class WebSidecar {
 
   /** Starts the gateway, and waits until it listens or has exited. */
   async start(): Promise<WebReport> {
-    const { file, wait, say } = this.options;
+    const { file, wait, print } = this.options;
     const args = [
       'web',
       '--config',
@@ -108,13 +108,13 @@ export class WebSidecar {
           const cause = /^error: (.*)/ms.exec(this.#stderr.trimEnd())?.[1];
           const failure = cause ?? `the web gateway ${describeExit(exit)}; its log: ${log}`;
           if (isReported)
-            say(`${failure}\n${willRestart ? '' : 'the web gateway is not restarted any more\n'}`);
+            print(`${failure}\n${willRestart ? '' : 'the web gateway is not restarted any more\n'}`);
           else {
             resolve({ failure });
             void this.stop();
           }
         },
-        onRestart: (_, pid) => say(`the web gateway was restarted, as process ${pid ?? '?'}\n`),
+        onRestart: (_, pid) => print(`the web gateway was restarted, as process ${pid ?? '?'}\n`),
       });
       this.#supervisor.start();
       void wait(START_TIMEOUT_MS + (file.config.web?.limits.viewWait ?? 0)).then(() =>

@@ -1,5 +1,7 @@
 /** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
+
 import { LRUCache } from 'lru-cache';
+import { DAY_MS } from '../../rules/dates.js';
 import { contentHash } from '../../rules/trains/plan-hash.js';
 import { areSpeltAlike, classKey } from './class-names.js';
 import {
@@ -29,7 +31,6 @@ export type Quote =
       readonly why: string;
     };
 
-const DAY_MS = 86_400_000;
 /** Local dates and UTC offsets change only at multiples of this time. */
 const QUARTER_HOUR_MS = 900_000;
 const DAY_KINDS_MAX = 4_096;

@@ -5,6 +5,7 @@
 
 import type { RunKey, Station } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
+import { NAME_BYTES_MAX } from '../../rules/cluster/placement-limits.js';
 import { addDays, DAY_MS } from '../../rules/dates.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
 import { dayStartMs } from '../../rules/zone-offsets.js';
@@ -22,7 +23,7 @@ import { groupBy } from './group-by.js';
 import { ANY_LAYOUT, type LayoutQuery, type SeatLayout } from './layout/seat-layouts.js';
 import { RefusalList } from './refusal-list.js';
 import { readAgencies, readRoutes } from './routes.js';
-import { displayName, lengthProblem, limitProblem } from './run-limits.js';
+import { lengthProblem, limitProblem } from './run-limits.js';
 import { nameRuns } from './run-names.js';
 import { type FeedStation, publishedId, readStations } from './stations.js';
 import { type InSeatTransfers, readInSeatTransfers, ThroughTrains } from './through-trains.js';
@@ -492,4 +493,10 @@ function runOf(
   };
   const alsoCalled = [trip.train, trip.plainName].filter((name) => name !== train);
   return alsoCalled.length === 0 ? plan : { ...plan, alsoCalled };
+}
+
+/** Shortens the name of a line to the size that the catalogue accepts, without splitting a character. */
+function displayName(name: string): string {
+  const { read } = new TextEncoder().encodeInto(name, new Uint8Array(NAME_BYTES_MAX));
+  return name.slice(0, read);
 }

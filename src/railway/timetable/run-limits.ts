@@ -3,7 +3,6 @@
  * that a feed gives directly are checked where they are read.
  */
 
-import { NAME_BYTES_MAX } from '../../rules/cluster/placement-limits.js';
 import { NAME_LENGTH_MAX, STOP_TIME_S_MAX, STOPS_MAX } from '../../rules/trains/run-limits.js';
 import type { TripProblem } from './calls.js';
 import { publishedId } from './stations.js';
@@ -25,10 +24,4 @@ export function lengthProblem({ fileLine }: FeedTrip, name: string): TripProblem
   if ([...name].length <= NAME_LENGTH_MAX) return undefined;
   const message = `"${name}" cannot be a name: it has more than ${NAME_LENGTH_MAX} characters`;
   return { reason: 'BAD_NAME', file: 'trips.txt', fileLine, message };
-}
-
-/** Shortens the name of a line to the size that the catalogue accepts, without splitting a character. */
-export function displayName(name: string): string {
-  const { read } = new TextEncoder().encodeInto(name, new Uint8Array(NAME_BYTES_MAX));
-  return name.slice(0, read);
 }

@@ -5,14 +5,14 @@
 
 type OfRun<T> = (line: string, train: string, date: string) => T;
 
-/** @param make A pure function. Its result is shared between callers and must not be modified. */
-export function memoiseLastRun<T>(make: OfRun<T>): OfRun<T> {
+/** @param compute A pure function. Its result is shared between callers and must not be modified. */
+export function memoiseLastRun<T>(compute: OfRun<T>): OfRun<T> {
   let last:
-    | { readonly line: string; readonly train: string; readonly date: string; readonly made: T }
+    | { readonly line: string; readonly train: string; readonly date: string; readonly value: T }
     | undefined;
   return (line, train, date) => {
     if (last === undefined || last.train !== train || last.date !== date || last.line !== line)
-      last = { line, train, date, made: make(line, train, date) };
-    return last.made;
+      last = { line, train, date, value: compute(line, train, date) };
+    return last.value;
   };
 }

@@ -47,7 +47,7 @@ const NOTHING = new Uint8Array();
 type Attempt = Awaited &
   ({ readonly response: Response; readonly isQuiet: boolean } | { readonly behind: RailkvError });
 
-type Look = (replica: TicketReplica) => PreparedRead<Attempt>;
+type PrepareRead = (replica: TicketReplica) => PreparedRead<Attempt>;
 
 const NO_READ: PreparedRead<undefined> = { missing: () => [], read: () => undefined };
 
@@ -97,7 +97,7 @@ export class NodeChangesService implements ChangesService {
     for (;;) {
       if (core.stopping)
         throw new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another node');
-      const look: Look = (replica) => {
+      const prepare: PrepareRead = (replica) => {
         const read = feedRead(core, kind, replica, request, cursor);
         return {
           missing: () => missingChanges(replica.machine, read),
@@ -105,8 +105,8 @@ export class NodeChangesService implements ChangesService {
         };
       };
       const { value, asOf } = await (readsBacklog(request, cursor)
-        ? this.#readAsBulk(caller, request, deadlineMs, look)
-        : readTickets(core, request, deadlineMs, look));
+        ? this.#readAsBulk(caller, request, deadlineMs, prepare)
+        : readTickets(core, request, deadlineMs, prepare));
       if ('behind' in value) {
         if (clock.monotonicMs() >= catchesUpUntilMs) throw value.behind;
         await this.waits.until(value, catchesUpUntilMs);
@@ -125,17 +125,17 @@ export class NodeChangesService implements ChangesService {
     caller: Caller,
     request: Request,
     deadlineMs: number,
-    look: Look,
+    prepare: PrepareRead,
   ): Promise<AsRead<Attempt>> {
     const { core } = this.node;
-    if (this.scheduler === undefined) return await readTickets(core, request, deadlineMs, look);
+    if (this.scheduler === undefined) return await readTickets(core, request, deadlineMs, prepare);
     const fresh = (await readTickets(core, request, deadlineMs, () => NO_READ)).asOf;
     const read = new pb.ReadOptions({
       level: pb.ReadLevel.READ_LEVEL_SESSION,
       minPosition: fresh.position ?? null,
     });
     const { value, asOf } = await this.scheduler.run({ work: 'bulk', caller: caller.id, deadlineMs }, () =>
-      readTickets(core, { ...request, read }, deadlineMs, look),
+      readTickets(core, { ...request, read }, deadlineMs, prepare),
     );
     return { value, asOf: { ...asOf, ageMs: fresh.ageMs ?? 0 } };
   }

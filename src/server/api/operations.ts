@@ -202,8 +202,8 @@ export class NodeOperationsService implements OperationsService {
         'the option lost applies only to a request that decommissions a node',
       );
     const { facts, latestReports, nowMs } = this.#live();
-    const heard = latestReports.node(nodeId);
-    const agoMs = heard === undefined ? Number.POSITIVE_INFINITY : nowMs - heard.atMs;
+    const received = latestReports.node(nodeId);
+    const agoMs = received === undefined ? Number.POSITIVE_INFINITY : nowMs - received.atMs;
     if (agoMs >= facts.settings.disconnectedAfterMs) return;
     throw new RailkvError(
       'NODE_STATE_CONFLICT',

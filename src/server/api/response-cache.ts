@@ -139,7 +139,7 @@ export class EncodedAnswer {
    * The last response that was built with its `asOf` field. A request whose `asOf` has the same age in milliseconds reuses these
    * bytes.
    */
-  #told: { readonly ageMs: number; readonly bytes: Buffer } | undefined;
+  #lastAsOf: { readonly ageMs: number; readonly bytes: Buffer } | undefined;
 
   constructor(
     readonly index: LogIndex,
@@ -148,8 +148,8 @@ export class EncodedAnswer {
 
   withAsOf(asOf: pb.AsOf.$Properties, response: DatedResponse): Buffer {
     const ageMs = asOf.ageMs ?? 0;
-    if (this.#told?.ageMs !== ageMs)
-      this.#told = { ageMs, bytes: Buffer.concat([this.encoded, response.encode({ asOf }).finish()]) };
-    return this.#told.bytes;
+    if (this.#lastAsOf?.ageMs !== ageMs)
+      this.#lastAsOf = { ageMs, bytes: Buffer.concat([this.encoded, response.encode({ asOf }).finish()]) };
+    return this.#lastAsOf.bytes;
   }
 }

@@ -55,7 +55,7 @@ export class ForwardedCalls {
     const latest = this.#latest.get(peer);
     if (latest?.incarnation === incarnation && id <= latest.id) return;
     this.#latest.set(peer, { incarnation, id });
-    const name = nameOf(peer, incarnation, id);
+    const name = callKey(peer, incarnation, id);
     const count = FORWARDABLE.get(call.asked?.method ?? '')?.work === 'wait' ? 0 : 1;
     this.#inProgress += count;
     const listen = (stream: OpenStream): void => void this.#open.set(name, stream);
@@ -67,7 +67,7 @@ export class ForwardedCalls {
   }
 
   cancel(peer: string, incarnation: number, id: number): void {
-    this.#open.get(nameOf(peer, incarnation, id))?.cancel();
+    this.#open.get(callKey(peer, incarnation, id))?.cancel();
   }
 
   /** Runs a request that a typed call at this node makes, under the same checks and with the same audit record. */
@@ -163,7 +163,7 @@ export class ForwardedCalls {
   }
 }
 
-const nameOf = (peer: string, incarnation: number, id: number): string => `${peer} ${incarnation} ${id}`;
+const callKey = (peer: string, incarnation: number, id: number): string => `${peer} ${incarnation} ${id}`;
 
 /** Removes pairs from the end of a scan's page until it can be forwarded. */
 function shortenedPage(response: Buffer): Buffer {

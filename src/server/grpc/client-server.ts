@@ -50,9 +50,9 @@ export class ClientServer {
     const { handlers } = this.#listener;
     const ofStreams = new Map<string, UntypedHandleCall>();
     const streams = ({ path }: Rpc, taker: ConstructorParameters<typeof BatchStreams>[3]): BatchStreams => {
-      const made = new BatchStreams(path, handlers, limits, taker);
-      ofStreams.set(path, made.handler);
-      return made;
+      const opened = new BatchStreams(path, handlers, limits, taker);
+      ofStreams.set(path, opened.handler);
+      return opened;
     };
     this.#commands = streams(TICKETS.executeStream, takeCommands({ ...handlers, refused }, relay));
     this.#queries = streams(TICKETS.queryStream, takeQueries(handlers, relay));

@@ -131,7 +131,7 @@ mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys' | 'withdrawals'>>({
     peerTime.report(peersWallMs);
     isPaid = mayBePaid;
   },
-  report: () => void report().then((made) => write('reported', made)),
+  report: () => void report().then((result) => write('reported', result)),
   drain: () => void server.stop().then(() => write('drained')),
   // Wait one turn of the event loop, because calls that the node has just ended send their audit lines during this turn.
   finish: () => setImmediate(() => write('finished')),

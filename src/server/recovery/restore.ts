@@ -159,12 +159,12 @@ export function planRestore(
     const had =
       old.group === PLACEMENT_GROUP ? byMajority(placementReplicaCount(saved.voters, staying)) : saved;
     if (isWeaker(restored, had)) weakened.push({ group: old.group, saved: had, restored });
-    const made = { ackQuorum: restored.ackQuorum, revision, createdAtMs: 0 };
+    const creation = { ackQuorum: restored.ackQuorum, revision, createdAtMs: 0 };
     // Group 0 starts on the nodes that the cluster file names, and the placement driver adds any further voters.
     const fresh =
       old.group === PLACEMENT_GROUP
         ? { ...placement, revision }
-        : placeGroup(old.group, old.range, restored.voters, loads, made);
+        : placeGroup(old.group, old.range, restored.voters, loads, creation);
     const confVersion = Math.max(old.epoch.confVersion, meta.epoch.confVersion) + 1;
     const group = {
       ...fresh,
@@ -297,12 +297,12 @@ export async function restoreReplica(
   if (first === undefined) return;
   const seed = { ...first, recoveryEpoch: plan.recoveryEpoch, applied: meta.applied, format: meta.format };
   if (meta.group === PLACEMENT_GROUP) {
-    const made = await store.createGroup(seed);
-    if (made.kind !== 'created') fail(`group 0 could not be created on node ${node}: ${made.kind}`);
-    await made.state.load(PLACEMENT_BUCKET);
+    const created = await store.createGroup(seed);
+    if (created.kind !== 'created') fail(`group 0 could not be created on node ${node}: ${created.kind}`);
+    await created.state.load(PLACEMENT_BUCKET);
     for (const [key, value] of [...plan.placementRows].sort(([a], [b]) => compareText(a, b)))
-      made.state.put(PLACEMENT_BUCKET, key, value);
-    await made.state.checkpoint(meta.applied, {});
+      created.state.put(PLACEMENT_BUCKET, key, value);
+    await created.state.checkpoint(meta.applied, {});
     return;
   }
   await install(store, seed, chunks());

@@ -2,9 +2,11 @@
  * A node's traffic statistics: counters since the process started, and the recently busiest lines, trains and callers. They are
  * only reported, by `Admin.NodeTraffic` and as metrics, and no decision depends on them.
  */
+
 import type { Clock } from '../../env/env.js';
 import { commandRun } from '../../proto/commands.js';
 import { pb } from '../../proto/index.js';
+import { runPath } from '../../rules/trains/run-path.js';
 import { HeavyHitters } from './heavy-hitters.js';
 
 /** How many lines, trains and callers are tracked, and how many of each are reported. */
@@ -104,7 +106,7 @@ export class Traffic {
     const run = command == null ? undefined : runOf(command);
     if (run == null) return;
     this.#lines.add(run.line, SAMPLED, nowMs);
-    this.#trains.add(`${run.line}/${run.train}/${run.date}`, SAMPLED, nowMs);
+    this.#trains.add(runPath(run), SAMPLED, nowMs);
   }
 }
 

@@ -10,7 +10,7 @@ import type { pb } from '../../proto/index.js';
 import { keyProblem, ttlProblem, txnProblem, valueProblem } from '../../proto/kv-txn.js';
 import type { KEYS } from '../../proto/services.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
-import { countProblem } from '../../store/tickets/commands/field-rules.js';
+import { countProblem } from '../../store/tickets/commands/validation/field-rules.js';
 import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../../store/tickets/limits.js';
 import { check, commandOptions, type Handlers } from './typed-call.js';
 

@@ -14,8 +14,8 @@ import {
   orderProblem,
   type Problem,
   runProblem,
-} from '../../store/tickets/commands/field-rules.js';
-import { passengersProblem, refundProblem } from '../../store/tickets/commands/order-rules.js';
+} from '../../store/tickets/commands/validation/field-rules.js';
+import { passengersProblem, refundProblem } from '../../store/tickets/commands/validation/order-rules.js';
 import { STOPS_MAX } from '../../store/tickets/limits.js';
 import { check, commandOptions, type Handlers } from './typed-call.js';
 

@@ -4,7 +4,7 @@ import type { CallOptions, CommandOptions } from '../../client/call-options.js';
 import { NOT_AFTER_MS_MAX } from '../../client/delivery/command.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { Rpc } from '../../proto/services.js';
-import { type Problem, requestIdProblem } from '../../store/tickets/commands/field-rules.js';
+import { type Problem, requestIdProblem } from '../../store/tickets/commands/validation/field-rules.js';
 
 export interface TypedCall {
   /** A client that acts under the caller's identity. */

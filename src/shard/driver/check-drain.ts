@@ -49,8 +49,8 @@ function moveAway(
     { ...settings, urgent: cluster.node(from)?.node.health !== 'up' },
   );
   const why = `${from} is being decommissioned`;
-  const obstacle = whyCannotStore(cluster, group);
-  if (obstacle !== '') return blocked(`${why}, but ${obstacle}`);
+  const blocker = whyCannotStore(cluster, group);
+  if (blocker !== '') return blocked(`${why}, but ${blocker}`);
   if (target.kind === 'none') return noTarget(why, target);
   const leaving = cluster.node(from)?.leaving ?? 0;
   if (leaving >= settings.leavingMax)

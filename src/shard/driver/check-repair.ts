@@ -50,10 +50,10 @@ export function whyUnchangeable(cluster: SchedulerView, group: ViewGroup): strin
       : undefined;
   };
   const faults = others.flatMap((node) => (faultOf(node) ? [`${node} ${faultOf(node)}`] : []));
-  const back = others.filter((node) => !faultOf(node));
+  const healthy = others.filter((node) => !faultOf(node));
   const next = [
     faults.length === 0 ? '' : `${listed(faults)} (railkv status says how to fix that)`,
-    back.length === 0 ? '' : `start ${listed(back)}`,
+    healthy.length === 0 ? '' : `start ${listed(healthy)}`,
     damaged.length === 0
       ? ''
       : `${damaged.length === 1 ? 'the replica' : 'the replicas'} on ${listed(damaged)} ${damaged.length === 1 ? 'is' : 'are'} corrupt; as a last resort, permanently stop one such node and recover (railkv recover plan --lost ${damaged[0]})`,

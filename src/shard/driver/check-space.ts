@@ -29,8 +29,8 @@ export function checkSpace(
     group.ackQuorum - working.filter((member) => storesSales(capabilities(cluster, member))).length;
   if (moves <= 0) return fine(`${why}, but the other voters form the ack quorum`);
   if (moves > full.length) return fine(`${why}, but no move would help, because other voters do not work`);
-  const obstacle = whyCannotStore(cluster, group) || whyTooFewTargets(cluster, group, moves, settings);
-  if (obstacle !== '') return blocked(`${why}, and no replica moves, because ${obstacle}`);
+  const blocker = whyCannotStore(cluster, group) || whyTooFewTargets(cluster, group, moves, settings);
+  if (blocker !== '') return blocked(`${why}, and no replica moves, because ${blocker}`);
   return moveOne(cluster, group, full, why, settings);
 }
 

@@ -63,12 +63,12 @@ function ownReportObjection(
   { latestReports, settings, nowMs }: EmptiedParts,
 ): string {
   if (health === 'down') return '';
-  const heard = latestReports.node(node);
-  if (heard === undefined || nowMs - heard.atMs >= settings.disconnectedAfterMs)
+  const received = latestReports.node(node);
+  if (received === undefined || nowMs - received.atMs >= settings.disconnectedAfterMs)
     return `${node} is unreachable and cannot confirm that it is empty: start it, or it is removed once it is down (unreachable for ${Math.ceil(settings.downAfterMs / 60_000)} min); if its disk is permanently lost: railkv node decommission ${node} --lost`;
-  const { carried, placementRevision } = heard.report;
+  const { carried, placementRevision } = received.report;
   if (carried == null)
-    return `${node} has not confirmed that it is empty (version ${heard.report.version}): a node too old to confirm this is removed once it is stopped and down`;
+    return `${node} has not confirmed that it is empty (version ${received.report.version}): a node too old to confirm this is removed once it is stopped and down`;
   if (placementRevision < revision) return `${node} has not confirmed that it is empty`;
   const [group] = carried.groups;
   if (group === undefined) return '';

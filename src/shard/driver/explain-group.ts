@@ -83,19 +83,19 @@ function verdicts(parts: ExplainParts, group: ViewGroup): readonly CheckerVerdic
   const hotSince = workLists.hot.get(group.group);
   const hotForMs = hotSince === undefined ? 0 : nowMs - hotSince;
   const cooling = workLists.cooling.get(group.group);
-  const said: CheckerVerdict[] = [];
+  const found: CheckerVerdict[] = [];
   if (cooling !== undefined && cooling > nowMs) {
     const left = Math.ceil((cooling - nowMs) / 1_000);
-    said.push({
+    found.push({
       checker: 'history',
       outcome: waits(`its last operator failed: the next attempt is in ${left} s`),
     });
   }
-  said.push(...allVerdicts(cluster, group, facts.settings));
-  said.push({ checker: 'balance-replica', outcome: balanceVerdict(parts, group, 'copies') });
-  said.push({ checker: 'balance-leader', outcome: balanceVerdict(parts, group, 'leads') });
-  said.push({ checker: 'split', outcome: checkSplit(cluster, group, facts.settings, hotForMs) });
-  return said;
+  found.push(...allVerdicts(cluster, group, facts.settings));
+  found.push({ checker: 'balance-replica', outcome: balanceVerdict(parts, group, 'copies') });
+  found.push({ checker: 'balance-leader', outcome: balanceVerdict(parts, group, 'leads') });
+  found.push({ checker: 'split', outcome: checkSplit(cluster, group, facts.settings, hotForMs) });
+  return found;
 }
 
 function balanceVerdict(

@@ -61,9 +61,9 @@ export function silenceOf(
   { disconnectedAfterMs, downAfterMs }: Pick<PlacementSettings, 'disconnectedAfterMs' | 'downAfterMs'>,
   { nowMs, sinceMs, wallMs }: MarkTimes,
 ): number {
-  const heard = latestReports.node(node.node);
-  if (heard !== undefined && nowMs - heard.atMs < disconnectedAfterMs) return nowMs - heard.atMs;
-  const own = nowMs - (heard?.atMs ?? sinceMs);
+  const received = latestReports.node(node.node);
+  if (received !== undefined && nowMs - received.atMs < disconnectedAfterMs) return nowMs - received.atMs;
+  const own = nowMs - (received?.atMs ?? sinceMs);
   if (node.health === 'up') return own;
   const atMark = node.health === 'down' ? downAfterMs : disconnectedAfterMs;
   return Math.max(own, atMark + Math.max(0, wallMs - node.healthSinceMs));

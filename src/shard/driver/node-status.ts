@@ -28,7 +28,7 @@ export function placedNodeStatuses(parts: NodeStatusParts, removed: boolean): pb
 export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.NodePicture {
   const { facts, cluster, latestReports, times } = parts;
   const entry = cluster.node(node.node);
-  const heard = latestReports.node(node.node);
+  const received = latestReports.node(node.node);
   const operator = facts.operators.ofNode(node.node);
   const led = entry?.led.size ?? 0;
   const carried = entry?.carried.size ?? 0;
@@ -38,29 +38,29 @@ export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.N
     node: nodeToWire(node),
     replicas: carried,
     leaders: led,
-    heard: heard !== undefined,
+    heard: received !== undefined,
     silentMs: Math.max(0, Math.floor(silenceOf(node, latestReports, facts.settings, times))),
-    diskFreeBytes: heard?.report.diskFreeBytes ?? 0,
-    diskTotalBytes: heard?.report.diskTotalBytes ?? 0,
-    lowOnDisk: heard?.report.lowOnDisk === true,
+    diskFreeBytes: received?.report.diskFreeBytes ?? 0,
+    diskTotalBytes: received?.report.diskTotalBytes ?? 0,
+    lowOnDisk: received?.report.lowOnDisk === true,
     leftToMove: node.state === 'draining' ? led : node.state === 'decommissioning' ? carried : 0,
     operatorId: operator?.id ?? 0,
     notes: notes(parts, node),
     copiesArriving: entry?.arriving ?? 0,
     copiesLeaving: entry?.leaving ?? 0,
     commandsPerSecond: rate,
-    oversizedGroups: heard?.report.oversizedGroups ?? [],
+    oversizedGroups: received?.report.oversizedGroups ?? [],
   };
 }
 
 function notes({ facts, cluster, latestReports }: NodeStatusParts, node: PlacedNode): string[] {
-  const said: string[] = [];
+  const remarks: string[] = [];
   const entry = cluster.node(node.node);
   const operator = facts.operators.ofNode(node.node);
-  if (operator !== undefined) said.push(operator.waitsFor || operator.doing);
+  if (operator !== undefined) remarks.push(operator.waitsFor || operator.doing);
   const why = entry === undefined ? '' : whyNotNow(entry, facts.settings);
-  if (why !== '' && node.state === 'active') said.push(`it gets no new replicas now: ${why}`);
+  if (why !== '' && node.state === 'active') remarks.push(`it gets no new replicas now: ${why}`);
   const damaged = latestReports.node(node.node)?.report.damagedGroups?.length ?? 0;
-  if (damaged > 0) said.push(`${damaged} of its replicas are corrupt and are being replaced`);
-  return said.filter((text) => text !== '');
+  if (damaged > 0) remarks.push(`${damaged} of its replicas are corrupt and are being replaced`);
+  return remarks.filter((text) => text !== '');
 }

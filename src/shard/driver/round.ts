@@ -188,10 +188,10 @@ function check(
     workLists.stalledFromMs.delete(id);
     const group = cluster.group(id);
     if (group === undefined || workLists.cooling.has(id)) return;
-    const said = decidingVerdict(cluster, group, settings);
-    if (said === undefined || isOptional(said.checker)) workLists.needsNothing(id);
-    if (said === undefined) return;
-    const { checker, outcome } = said;
+    const deciding = decidingVerdict(cluster, group, settings);
+    if (deciding === undefined || isOptional(deciding.checker)) workLists.needsNothing(id);
+    if (deciding === undefined) return;
+    const { checker, outcome } = deciding;
     if (outcome.verdict === 'wants' && checker === 'space')
       for (const node of departures(outcome.proposal.steps)) cluster.relieved.set(node, nowMs + RELIEVED_MS);
     if (outcome.verdict === 'wants') take(outcome.proposal);

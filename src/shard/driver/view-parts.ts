@@ -56,7 +56,7 @@ export function viewGroup(
     wallMs,
   }: GroupParts,
 ): ViewGroup {
-  const heard = latestReports.group(placed.group);
+  const received = latestReports.group(placed.group);
   // A checker can act beside a running request only by superseding it, which brings back the state before the request.
   const request = runningRequest(placed.intent);
   const wanted = request?.before ?? wantedOf(placed, defaultReplicas);
@@ -65,7 +65,9 @@ export function viewGroup(
     wanted.ackQuorum > placed.ackQuorum || (wanted.ackQuorum < placed.ackQuorum && wanted.mayLower);
   const keepsAckQuorum = wanted.ackQuorum < placed.ackQuorum && !wanted.mayLower && request === undefined;
   const figures =
-    heard !== undefined && heard.figures.leaderTerm >= placed.leader.term ? heard.figures : undefined;
+    received !== undefined && received.figures.leaderTerm >= placed.leader.term
+      ? received.figures
+      : undefined;
   const leading = figures?.leaderReplicaId ?? placed.leader.replica;
   const leader = placed.replicas.find(({ replica }) => replica === leading)?.node ?? '';
   const isLed = nodeOf(leader)?.health === 'up';

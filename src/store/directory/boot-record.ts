@@ -69,9 +69,10 @@ export function hasOwnWork(own: BootRecord, other: BootRecord): boolean {
 }
 
 /** Combines two records of one history. @returns `known` itself if `heard` adds nothing */
-export function advance(known: BootRecord, heard: BootRecord): BootRecord {
-  const joined = Math.max(known.joined, heard.joined);
-  if (heard.incarnation > known.incarnation) return { ...heard, joined };
-  const batch = heard.incarnation === known.incarnation ? Math.max(known.batch, heard.batch) : known.batch;
+export function advance(known: BootRecord, announced: BootRecord): BootRecord {
+  const joined = Math.max(known.joined, announced.joined);
+  if (announced.incarnation > known.incarnation) return { ...announced, joined };
+  const batch =
+    announced.incarnation === known.incarnation ? Math.max(known.batch, announced.batch) : known.batch;
   return batch === known.batch && joined === known.joined ? known : { ...known, batch, joined };
 }

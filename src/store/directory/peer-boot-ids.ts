@@ -123,10 +123,10 @@ export class PeerBootIds {
   }
 
   /** Replaces a node's record. It is written immediately, unless only the number of its batch has changed, which `flush` writes. */
-  record(node: string, heard: StoredBoot): void {
+  record(node: string, announced: StoredBoot): void {
     const known = this.#heard.get(node);
-    this.#heard.set(node, heard);
-    if (known?.bootIds !== heard.bootIds || known.joined !== heard.joined) void this.flush();
+    this.#heard.set(node, announced);
+    if (known?.bootIds !== announced.bootIds || known.joined !== announced.joined) void this.flush();
   }
 
   /** Notes a handshake with the node, which makes its record the last one to be dropped from a full file. */

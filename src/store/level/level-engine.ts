@@ -77,7 +77,7 @@ export async function requireUnlocked(location: string): Promise<void> {
   if (error instanceof StoreError && error.code === 'LOCKED') throw error;
 }
 
-const BACK =
+const RESTORE_STEP =
   'restore them. If they are permanently lost, remove the node from the cluster and let it join as a new one with an empty directory';
 
 /** Classifies an error from opening. LevelDB gives the reason in the code of the error's cause, or only in its message. */
@@ -91,7 +91,12 @@ function asStoreError(location: string, error: unknown): unknown {
     return new StoreError('NOT_FOUND', `there is no database at ${location}`, { cause });
   const missing = /(\d+) missing files; e\.g\.: (.*)/.exec(words);
   if (missing !== null)
-    return refusal(location, `${missing[1]} of its files are missing, such as ${missing[2]}`, cause, BACK);
+    return refusal(
+      location,
+      `${missing[1]} of its files are missing, such as ${missing[2]}`,
+      cause,
+      RESTORE_STEP,
+    );
   if (code === 'LEVEL_CORRUPTION' || /[Cc]orruption/.test(words)) return damaged(location, words, cause);
   return cause instanceof Error ? unusable(location, cause) : error;
 }

@@ -172,8 +172,8 @@ function uncompressed(block: Buffer): Buffer {
     reader.at += bytes;
     return value;
   };
-  const copy = (length: number, back: number): void => {
-    for (let i = 0; i < length; i += 1, written += 1) out[written] = out[written - back] ?? 0;
+  const copy = (length: number, distance: number): void => {
+    for (let i = 0; i < length; i += 1, written += 1) out[written] = out[written - distance] ?? 0;
   };
   while (reader.at < block.length) {
     const tag = little(1);

@@ -192,9 +192,9 @@ export class MemoryDisk implements Disk {
   }
 
   /** Makes the next read of a recently changed key return the key's older value. `tell` is called with that key. */
-  readStaleOnce(name: 'log' | 'state', tell: ((key: Uint8Array) => void) | undefined): void {
+  readStaleOnce(name: 'log' | 'state', onRead: ((key: Uint8Array) => void) | undefined): void {
     const data = this.#engines.get(name);
-    if (data !== undefined) data.staleOnce = tell && ((key) => tell(fromLatin1(key)));
+    if (data !== undefined) data.staleOnce = onRead && ((key) => onRead(fromLatin1(key)));
   }
 
   /** Makes the next write that `choose` accepts store a value under the wrong key. */

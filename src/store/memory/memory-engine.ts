@@ -97,11 +97,11 @@ export class EngineData {
 
   /** @returns the outdated value, if this read is the one chosen to be stale */
   stale(key: string): { readonly value: Uint8Array | undefined } | undefined {
-    const tell = this.staleOnce;
-    const older = tell && this.#older(key);
+    const onRead = this.staleOnce;
+    const older = onRead && this.#older(key);
     if (older === undefined) return undefined;
     this.staleOnce = undefined;
-    tell?.(key);
+    onRead?.(key);
     return older;
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Account } from '../../../src/railway/services/payments/sandbox/book.js';
-import { BACK, OWED, PAID } from '../../../src/store/tickets/orders/money.js';
+import { PAID, REFUND_DONE, REFUND_PENDING } from '../../../src/store/tickets/orders/money.js';
 import { CHANGES } from '../../../src/store/tickets/orders/order-history.js';
 import type { Received } from '../cluster/received.js';
 import { auditMessages, auditMoney } from './money-audit.js';
@@ -11,7 +11,7 @@ const REFERENCE = 'jinghu/G1/2026-12-01/o1';
 /** An order of two tickets at 553 yuan each. One of them was refunded, with a fee of 10 yuan. */
 function order(over: Partial<FoundOrder['row']> = {}): Map<string, FoundOrder> {
   const { held, sold, refunded, moneyBack } = CHANGES;
-  const debt = { state: BACK, payment: 'p1', amount: 54_300, currency: 'CNY' };
+  const debt = { state: REFUND_DONE, payment: 'p1', amount: 54_300, currency: 'CNY' };
   const row: FoundOrder['row'] = {
     money: {
       state: PAID,
@@ -117,7 +117,7 @@ describe('the audit of orders', () => {
         order({
           money: {
             ...order().get(REFERENCE)?.row.money,
-            debts: [{ state: OWED, amount: 54_300, currency: 'CNY' }],
+            debts: [{ state: REFUND_PENDING, amount: 54_300, currency: 'CNY' }],
           },
         }),
         account({ refunds: [] }),

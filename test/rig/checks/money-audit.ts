@@ -5,7 +5,7 @@
 import type { pb } from '../../../src/proto/index.js';
 import { messageId } from '../../../src/railway/services/notifications/message.js';
 import type { ProviderPayment } from '../../../src/railway/services/payments/provider.js';
-import { BACK, CLOSING, OPEN, OWED, PAID } from '../../../src/store/tickets/orders/money.js';
+import { CLOSING, OPEN, PAID, REFUND_DONE, REFUND_PENDING } from '../../../src/store/tickets/orders/money.js';
 import { CHANGES, changeKind } from '../../../src/store/tickets/orders/order-history.js';
 import type { Received } from '../cluster/received.js';
 import { type Entry, hasFailed } from '../history.js';
@@ -45,7 +45,7 @@ export function auditMoney(
   const balanceOf = (reference: string): number => {
     const { money, links } = orders.get(reference)?.row ?? {};
     const back = (money?.debts ?? []).filter(
-      (debt) => debt.currency === money?.currency && debt.state === BACK,
+      (debt) => debt.currency === money?.currency && debt.state === REFUND_DONE,
     );
     const forwarded = (links ?? []).map((link) => (link.amount ? balanceOf(link.reference ?? '') : 0));
     return (money?.paid ?? 0) - sum(back.map(amountOf)) + sum(forwarded);
@@ -57,16 +57,18 @@ export function auditMoney(
     const live = order.tickets.flatMap((ticket, at) => (ticket.state === 'sold' ? [fares?.[at] ?? 0] : []));
     sums.tickets += live.length;
     const own = (debts ?? []).filter((debt) => debt.currency === currency);
-    const open = (debts ?? []).filter((debt) => debt.state !== BACK);
+    const open = (debts ?? []).filter((debt) => debt.state !== REFUND_DONE);
     const isPrepaid = state === PAID && order.tickets[0]?.state === 'held';
     const explained = sum(isPrepaid ? (fares ?? []) : live) + (kept ?? 0) + sum(own.map(amountOf));
     if (explained !== (paid ?? 0))
       wrong.push(`${reference}: ${paid} were paid, and tickets, fees and debts are ${explained}`);
     for (const { state: how, amount } of open)
-      wrong.push(`${reference}: ${amount} ${how === OWED ? 'are still owed' : 'could not be given back'}`);
+      wrong.push(
+        `${reference}: ${amount} ${how === REFUND_PENDING ? 'are still owed' : 'could not be given back'}`,
+      );
     if (state === OPEN || state === CLOSING) wrong.push(`${reference}: its payment is still open`);
 
-    const back = sum(own.filter((debt) => debt.state === BACK).map(amountOf));
+    const back = sum(own.filter((debt) => debt.state === REFUND_DONE).map(amountOf));
     const here = (paid ?? 0) - back;
     const there = balances(byOrder.get(reference) ?? []);
     const expected = payerOf(order) === undefined ? balanceOf(reference) : 0;

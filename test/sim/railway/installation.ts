@@ -7,7 +7,7 @@ import { type RailkvClient, RailkvError } from '../../../src/client/index.js';
 import { SALES_MODES, type SalesMode } from '../../../src/proto/placement-names.js';
 import { loadFares } from '../../../src/railway/fares/fare-folder.js';
 import { readRules } from '../../../src/railway/sales/rules/rules.js';
-import type { Tariff } from '../../../src/railway/services/orders/tariff.js';
+import type { Tariff } from '../../../src/railway/services/orders/fares/tariff.js';
 import { cardOf } from '../../../src/railway/services/payments/sandbox/cards.js';
 import { Cluster, SimNode } from '../cluster.js';
 import { processEnv } from '../connect-over.js';

@@ -13,6 +13,7 @@ import {
 } from '../../../ops/backup/archiver.js';
 import { DAY_MS } from '../../../rules/dates.js';
 import { SEAL_AFTER_MS } from '../../../rules/trains/run-limits.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { formatBytes, plural } from '../../../text/format.js';
 import { formatDuration, parseDuration } from '../../../text/quantities.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -131,9 +132,7 @@ async function archive(
 }
 
 function keptLines(kept: readonly KeptRun[]): string[] {
-  const lines = kept
-    .slice(0, KEPT_SHOWN_MAX)
-    .map(({ line, train, date, message }) => `kept ${line}/${train}/${date}: ${message}`);
+  const lines = kept.slice(0, KEPT_SHOWN_MAX).map((run) => `kept ${runPath(run)}: ${run.message}`);
   return kept.length > lines.length
     ? [...lines, `kept ${plural(kept.length - lines.length, 'more run')}; -o json lists all`]
     : lines;

@@ -89,7 +89,7 @@ export async function changeNode(
   // --lost may be added to a decommission in progress. That counts as a new change unless the node was already declared lost.
   const already = stateOf(plan.node) === STATE[verb] && (values.lost !== true || plan.node?.lost === true);
   const running = plan.operatorId;
-  if (!already || outageOf(plan) !== '') await say(invocation, verb, id, plan);
+  if (!already || outageOf(plan) !== '') await printPlan(invocation, verb, id, plan);
   refuseOutage(plan, values, already ? `${id} is drained, but must not be stopped` : 'nothing was changed');
   if (already && running === 0)
     return present(id, { ...of(plan), human: `nothing to do: ${describeDone(verb, id, plan)}\n` });
@@ -217,7 +217,7 @@ const of = (answer: Answer) => ({
 });
 
 /** Prints what the change means for the node's groups. */
-async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer): Promise<void> {
+async function printPlan(invocation: Invocation, verb: Verb, id: string, plan: Answer): Promise<void> {
   const { arithmetic } = plan;
   if (!arithmetic) return;
   const sums = arithmetic.groups;

@@ -24,10 +24,10 @@ const PARTS_SHOWN = 3;
 
 export interface Watch<T> {
   /** Polls once. */
-  look(client: RailkvClient, call: { readonly timeoutMs: number }): Promise<T>;
+  poll(client: RailkvClient, call: { readonly timeoutMs: number }): Promise<T>;
   readonly ended: (seen: T) => boolean;
   /** Describes the progress. The text is printed whenever it changes. */
-  readonly say: (seen: T) => string;
+  readonly describe: (seen: T) => string;
   /** The name of the watched operation in messages, such as `operator 12`. */
   readonly what: string;
   /** The command that resumes watching. */
@@ -37,25 +37,25 @@ export interface Watch<T> {
 /** @throws CommandFailed if --timeout expires, or if the cluster does not respond for a minute. */
 export async function watch<T>(
   invocation: Invocation,
-  { look, ended, say, what, again }: Watch<T>,
+  { poll, ended, describe, what, again }: Watch<T>,
 ): Promise<T> {
   const { terminal } = invocation;
   const client = await invocation.client();
   const untilMs = terminal.now() + (invocation.call.timeoutMs ?? Number.POSITIVE_INFINITY);
   const next = `resume watching: ${again}`;
   let respondedMs = terminal.now();
-  let said = '';
+  let shown = '';
   let away = false;
   for (;;) {
     const timeoutMs = Math.max(1, Math.min(POLL_TIMEOUT_MS, untilMs - terminal.now()));
     try {
-      const seen = await look(client, { timeoutMs });
+      const seen = await poll(client, { timeoutMs });
       respondedMs = terminal.now();
       away = false;
       if (ended(seen)) return seen;
-      const text = say(seen);
-      if (text !== said && text !== '') invocation.note(`  ${text}\n`);
-      said = text;
+      const text = describe(seen);
+      if (text !== shown && text !== '') invocation.note(`  ${text}\n`);
+      shown = text;
     } catch (error) {
       if (!(error instanceof RailkvError) || !isRetryable(error)) throw error;
       if (!away)
@@ -71,7 +71,7 @@ export async function watch<T>(
     if (terminal.now() + POLL_MS >= untilMs)
       throw new CommandFailed(
         'DEADLINE_EXCEEDED',
-        `${what} did not finish within --timeout${said === '' ? '' : ` (${said})`}; it continues in the background`,
+        `${what} did not finish within --timeout${shown === '' ? '' : ` (${shown})`}; it continues in the background`,
         { next, exitCode: EXIT.unavailable },
       );
     await terminal.pause(POLL_MS);
@@ -102,7 +102,7 @@ export async function follow(
   const { operator } = await watch<Seen>(invocation, {
     what: `operator ${id}`,
     again,
-    async look(client, call) {
+    async poll(client, call) {
       const operator = await client.operations.operator(id, call);
       if (!isOfNode(operator) || !isRunning(operator)) return { operator, parts: [] };
       if (await isStuck?.(call)) return { operator, parts: [], stuck: true };
@@ -110,7 +110,7 @@ export async function follow(
       return { operator, parts: operators.filter((each) => each.operatorId !== id) };
     },
     ended: ({ operator, stuck }) => stuck === true || !isRunning(operator),
-    say: ({ operator, parts }) =>
+    describe: ({ operator, parts }) =>
       [describeProgress(operator), ...waiting(operator), ...saysOf(parts)].join('; '),
   });
   return operator;

@@ -252,8 +252,8 @@ async function unfinished(invocation: Invocation, id: number, group: number): Pr
   await watch(invocation, {
     what: `the last step of operator ${id}`,
     again: `railkv group why ${group}`,
-    look: (client, call) => client.operations.explainGroup(group, call),
+    poll: (client, call) => client.operations.explainGroup(group, call),
     ended: (seen) => (joint(seen)?.verdict ?? FINE) === FINE,
-    say: (seen) => joint(seen)?.text ?? '',
+    describe: (seen) => joint(seen)?.text ?? '',
   });
 }

@@ -87,14 +87,14 @@ function listed(accounts: readonly Account[], { colours, timezone, terminal }: I
       ],
       accounts.map((account) => {
         const { id, state, amount, currency, paid, order } = account;
-        const back = (paid?.amount ?? 0) - balanceOf(account);
+        const refunded = (paid?.amount ?? 0) - balanceOf(account);
         const inCurrency = paid?.currency ?? currency;
         return [
           id,
           state,
           formatAmount(amount, currency),
           paid === undefined ? '' : formatAmount(paid.amount, inCurrency),
-          back === 0 ? '' : formatAmount(back, inCurrency),
+          refunded === 0 ? '' : formatAmount(refunded, inCurrency),
           order.reference,
         ];
       }),

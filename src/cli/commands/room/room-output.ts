@@ -1,6 +1,8 @@
 /** Formats waiting rooms as text and JSON. A room has no queue figures if only its settings could be read. */
+
 import type { Room, RoomSettings } from '../../../client/index.js';
 import { remainingMsOf } from '../../../rules/orders/rooms.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { formatElapsed } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import type { Invocation } from '../../invocation.js';
@@ -62,11 +64,7 @@ export function roomFacts(room: Shown, invocation: Invocation): string {
     ['sellers', room.sellers.join(', ') || 'none'],
     ['highest rate', `${room.rateMax} buyers a second`],
   ];
-  if (room.addedRuns)
-    facts.push([
-      'added runs',
-      room.addedRuns.map(({ line, train, date }) => `${line}/${train}/${date}`).join(', '),
-    ]);
+  if (room.addedRuns) facts.push(['added runs', room.addedRuns.map(runPath).join(', ')]);
   const queue = queueOf(room);
   if (queue !== undefined) facts.push(['joined', String(queue.joined)]);
   if (queue?.seed !== undefined)

@@ -1,12 +1,13 @@
 /** Turns `railkv run amend --add-stop` into stops, and places them by their times. */
 
 import type { CallOptions, RailkvClient, RunPlan, StopTime } from '../../../client/index.js';
+import { DAY_S } from '../../../rules/dates.js';
 import { stopNameIn } from '../../../rules/stations/shared-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseTime } from '../../dates.js';
 import { clockAt } from './named-stops.js';
-import { alignUnusedTimes, checkTimes, DAY_S, isDropped, secondsOf } from './stop-changes.js';
+import { alignUnusedTimes, checkTimes, isDropped, secondsOf } from './stop-changes.js';
 
 const SHAPE = /^(.+)=([\d:]+)(?:-([\d:]+))?(?:\+(\d\d?))?$/;
 

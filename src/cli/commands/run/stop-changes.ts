@@ -2,6 +2,7 @@
 
 import type { Command } from '@commander-js/extra-typings';
 import type { RunPlan, StopTime } from '../../../client/index.js';
+import { DAY_S } from '../../../rules/dates.js';
 import { stopNameIn } from '../../../rules/stations/shared-names.js';
 import { timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -23,8 +24,6 @@ export const stopOptions = optionGroup((command: Command) =>
 type StopFlags = OptionsOf<typeof stopOptions>;
 
 type Stop = { -readonly [Field in keyof StopTime]: StopTime[Field] };
-
-export const DAY_S = 86_400;
 
 export const isDropped = ({ boarding, alighting }: StopTime): boolean =>
   boarding === 'none' && alighting === 'none';

@@ -26,14 +26,14 @@ export const fileOptions = optionGroup((command: Command) =>
 export function clusterFileToStart(
   { config, single }: OptionsOf<typeof fileOptions>,
   template: string,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): ClusterFile {
   const path = config ?? DEFAULT_CONFIG;
   if ((config === undefined || single) && !existsSync(path) && existsSync(dirname(path))) {
     const text = readFileSync(template, 'utf8');
     writeFileSync(path, single ? withOneNode(text, path) : text, { flag: 'wx' });
     chmodSync(path, PUBLIC_FILE);
-    say(`created ${path}: ${single ? 'one node' : 'three nodes'} on this machine\n`);
+    print(`created ${path}: ${single ? 'one node' : 'three nodes'} on this machine\n`);
   }
   const file = readClusterFile(config);
   if (single && file.config.nodes.length > 1)

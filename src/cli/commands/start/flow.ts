@@ -101,7 +101,7 @@ class Start {
       restart: options.restart,
       wait: machine.wait,
       onDeath: (death) => this.#died(death),
-      onRestart: (id, pid) => this.#say(`${id} was restarted, as process ${pid ?? '?'}\n`),
+      onRestart: (id, pid) => this.#print(`${id} was restarted, as process ${pid ?? '?'}\n`),
     });
   }
 
@@ -145,16 +145,16 @@ class Start {
     );
     await this.#machine.checkPorts(config.nodes.flatMap((node) => addressesOf(node)));
     for (const id of this.#new)
-      this.#say(
+      this.#print(
         `${id} is new in ${config.file}: it joins the cluster, as railkv serve --config ${shellWord(config.file)} --node ${id} --join ${othersOf(config, id)} does\n`,
       );
     this.#isFirst = found === 'new';
     if (!this.#isFirst) {
       const advice = this.#unlistedAdvice();
-      if (advice !== '') this.#say(`${advice}\n`);
+      if (advice !== '') this.#print(`${advice}\n`);
       return;
     }
-    this.#say(
+    this.#print(
       `initialising cluster ${config.cluster.name}: ${config.nodes.map(({ id }) => id).join(', ')}\n`,
     );
     await this.#machine.createNodes(file, () => {
@@ -188,7 +188,7 @@ class Start {
         if (what === lastReported || nowMs() - this.#quietSinceMs < reportIntervalMs) return;
         lastReported = what;
         this.#quietSinceMs = nowMs();
-        this.#say(`${what}\n`);
+        this.#print(`${what}\n`);
       },
       nowMs,
       wait,
@@ -284,8 +284,8 @@ class Start {
     await watchServices({
       connect: () => this.#connect(),
       shown,
-      began: (problem) => this.#say(renderProblem(problem, colours)),
-      ended: (problem) => this.#say(renderResolved(problem, colours)),
+      began: (problem) => this.#print(renderProblem(problem, colours)),
+      ended: (problem) => this.#print(renderResolved(problem, colours)),
       wait,
       stopped: signals.asked,
     });
@@ -359,11 +359,11 @@ class Start {
   }
 
   async #stop(): Promise<ExitCode> {
-    this.#say('stopping all nodes\n');
+    this.#print('stopping all nodes\n');
     void this.#machine.signals.insisted.then(() => this.#supervisor.kill());
     await this.#stopSidecars();
     const outcome = await this.#supervisor.stop(STOP_TIMEOUT_MS);
-    this.#say(
+    this.#print(
       outcome === 'stopped'
         ? 'stopped\n'
         : 'stopped; some nodes had to be killed, which loses nothing acknowledged\n',
@@ -377,7 +377,7 @@ class Start {
     await this.#machine.sidecars?.stop();
   }
 
-  #say(text: string): void {
+  #print(text: string): void {
     this.#machine.terminal.out(text);
   }
 

@@ -156,12 +156,12 @@ function sidecarsOf(
     rules,
     freePort,
     wait,
-    say: (text) => terminal.out(text),
+    print: (text) => terminal.out(text),
   });
 }
 
 function webOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): WebSidecar {
-  return new WebSidecar({ file, main, isFree, freePort, wait, say: (text) => terminal.out(text) });
+  return new WebSidecar({ file, main, isFree, freePort, wait, print: (text) => terminal.out(text) });
 }
 
 /** Returns the shell `export` line that other commands need in order to connect to a secure cluster. */

@@ -3,7 +3,7 @@ import { type AmendmentPreview, formatAmount } from '../../../client/index.js';
 import { affectedBy } from '../../../railway/sales/affected.js';
 import { CANCELLED_SHARE_MAX, type DayLosses } from '../../../railway/timetable/amend/cancellation-limit.js';
 import type { RunChange, RunChanges, SkippedChange } from '../../../railway/timetable/amend/run-changes.js';
-import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
+import { describeRunKey } from '../../../railway/timetable/publish/published-runs.js';
 import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 import { renderRuns } from './import-report.js';
@@ -31,7 +31,7 @@ export function renderChanges(changes: readonly RunChange[], state: 'to change' 
     .toSorted(
       (a, b) => b.effects.withdrawn.passengers - a.effects.withdrawn.passengers || cancels(b) - cancels(a),
     )
-    .map(({ run, summary, effects }) => `${nameOf(run)}: ${summary} (${describeEffects([effects])})`);
+    .map(({ run, summary, effects }) => `${describeRunKey(run)}: ${summary} (${describeEffects([effects])})`);
   const cancelled = changes.filter(({ amendment }) => amendment === undefined).length;
   const isSilent = changes.some(({ effects }) => !effects.notifies && effects.checked.orders > 0);
   return [
@@ -46,7 +46,7 @@ export function renderChanges(changes: readonly RunChange[], state: 'to change' 
 export const renderSkipped = (skipped: readonly SkippedChange[]): string =>
   renderRuns(
     'that cannot be changed',
-    skipped.map(({ run, why }) => `${nameOf(run)}: ${why}`),
+    skipped.map(({ run, why }) => `${describeRunKey(run)}: ${why}`),
   );
 
 export function describeExceeded(days: readonly DayLosses[]): string {

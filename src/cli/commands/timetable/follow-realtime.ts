@@ -1,4 +1,5 @@
 /** `railkv timetable follow --realtime`: polls a GTFS-Realtime feed, and prints what each snapshot changed. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunKey } from '../../../client/index.js';
 import { CANCELLED_SHARE_MAX } from '../../../railway/timetable/amend/cancellation-limit.js';
@@ -7,8 +8,8 @@ import { RELEASE_ADVICE } from '../../../railway/timetable/follow/restore-hold.j
 import { type FeedHeaders, readFeedBytes } from '../../../railway/timetable/realtime/feed-bytes.js';
 import type { RealtimeRound } from '../../../railway/timetable/realtime/realtime-follower.js';
 import { type PollerOptions, RealtimePoller } from '../../../railway/timetable/realtime/realtime-poller.js';
-import { nameOf } from '../../../railway/timetable/realtime/run-states.js';
 import { decodeFeed, type FeedSnapshot } from '../../../railway/timetable/realtime/trip-updates.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { plural } from '../../../text/format.js';
 import type { Invocation } from '../../invocation.js';
 import { errorReportOf } from '../../output/errors.js';
@@ -77,11 +78,11 @@ function describe(
   amends: boolean,
 ): string {
   const named = (runs: readonly RunKey[]): string =>
-    runs.slice(0, NAMED_MAX).map(nameOf).join(', ') +
+    runs.slice(0, NAMED_MAX).map(runPath).join(', ') +
     (runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '');
   return [
     `${plural(updates, 'trip update')}, ${unmatched} without a run${ignoredStops > 0 ? `, ${plural(ignoredStops, 'stop update')} ignored` : ''}; ${plural(delays, 'run')} with new delays; ${waiting} waiting to be cancelled or to lose stops`,
-    ...applied.map(({ run, change }) => `${nameOf(run)}: ${change}`),
+    ...applied.map(({ run, change }) => `${runPath(run)}: ${change}`),
     ...heldDays.map(({ date, lost, published, runs }) => {
       const why = amends
         ? `${lost} of ${published} runs on ${date} is more than ${100 * CANCELLED_SHARE_MAX} %`
@@ -102,7 +103,7 @@ function describe(
       .slice(0, 1)
       .map(
         ({ run, message }) =>
-          `${plural(failed.length, 'run')} not updated, such as ${nameOf(run)}: ${message}`,
+          `${plural(failed.length, 'run')} not updated, such as ${runPath(run)}: ${message}`,
       ),
   ].join('\n  ');
 }

@@ -8,7 +8,7 @@ import {
   type SharedSeats,
 } from '../../../railway/timetable/match/portion-report.js';
 import { IMPORT_REASON } from '../../../railway/timetable/publish/plan-difference.js';
-import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
+import { describeRunKey } from '../../../railway/timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { SEPARATE_COACHES } from '../../../rules/trains/shared-seats.js';
@@ -97,7 +97,7 @@ export const renderRefusals = ({ refused }: Tally): string =>
 export const renderAddedToRooms = ({ addedToRooms }: Tally): string =>
   renderRuns(
     'added to the waiting room of the day of departure',
-    addedToRooms.map(({ room, run }) => `${nameOf(run)} to ${room}`),
+    addedToRooms.map(({ room, run }) => `${describeRunKey(run)} to ${room}`),
   );
 
 export function renderCounts(tally: Tally): string {
@@ -126,13 +126,13 @@ export const renderMatchesCancelled = ({ matchesCancelled }: Tally): string =>
     'not published, because the train matches a cancelled run',
     matchesCancelled.map(
       ({ run, cancelled }) =>
-        `${run.train} matches ${nameOf(cancelled)}. If it is a replacement, import it with --match ${shellWord(`${run.train}=new`)}`,
+        `${run.train} matches ${describeRunKey(cancelled)}. If it is a replacement, import it with --match ${shellWord(`${run.train}=new`)}`,
     ),
   );
 
 export const renderDifferences = ({ otherPlan, cancelled }: Tally): string =>
   renderRuns('already published with a different plan, and left unchanged', otherPlan) +
-  renderRuns('on sale that this timetable does not have on that date', cancelled.map(nameOf));
+  renderRuns('on sale that this timetable does not have on that date', cancelled.map(describeRunKey));
 
 export const renderAmbiguous = ({ ambiguous }: Tally): string =>
   renderRuns(

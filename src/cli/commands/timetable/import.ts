@@ -210,24 +210,24 @@ function consentOf({ amend, yes, confirmCancel }: ImportFlags): Consent | undefi
   return amend && { yes: yes === true, irreversibleCount };
 }
 
-function amendResult(feed: Feed, tally: Tally, past: boolean, made: RunChanges): Result {
+function amendResult(feed: Feed, tally: Tally, past: boolean, changes: RunChanges): Result {
   // Count the runs that a concurrent import published with a different plan. They were not compared with the feed, so not
   // amended.
   const notCompared = tally.otherPlan.length - tally.differing.length;
   const steps = doubtSteps(tally);
   return {
     human:
-      renderChanges(made.changes, 'changed') +
-      renderSkipped(made.skipped) +
+      renderChanges(changes.changes, 'changed') +
+      renderSkipped(changes.skipped) +
       renderAmbiguous(tally) +
       renderShared(tally),
     ...(steps.length > 0 && { next: steps.join('\n') }),
     ...(notCompared > 0 && {
       next: `${plural(notCompared, 'run')} appeared with another plan meanwhile: repeat the import`,
     }),
-    json: { ...tallyJson(tally), amend: changesJson(made), allInThePast: past, feed: feedJson(feed) },
+    json: { ...tallyJson(tally), amend: changesJson(changes), allInThePast: past, feed: feedJson(feed) },
     exitCode:
-      refusedRuns(tally) + made.skipped.length + notCompared + steps.length > 0 ? EXIT.refused : EXIT.ok,
+      refusedRuns(tally) + changes.skipped.length + notCompared + steps.length > 0 ? EXIT.refused : EXIT.ok,
   };
 }
 

@@ -93,6 +93,6 @@ export class DirectoryTarget implements Target {
 
 async function makeDurableFolder(path: string): Promise<void> {
   const first = await mkdir(path, { recursive: true, mode: 0o700 });
-  for (let made = path; first !== undefined && made.length >= first.length; made = dirname(made))
-    await syncDirectory(dirname(made));
+  for (let created = path; first !== undefined && created.length >= first.length; created = dirname(created))
+    await syncDirectory(dirname(created));
 }

@@ -6,7 +6,8 @@
 import { commandPlainKey } from '../../../proto/commands.js';
 import { pb } from '../../../proto/index.js';
 import { isServiceKey, PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { savedPassengersKey } from '../../../railway/services/orders/saved-passengers.js';
+import { savedPassengersKey } from '../../../railway/services/orders/buyers/saved-passengers.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { decodePlacementEntry } from '../../../shard/placement-entry.js';
 import { decodeCommandEntry } from '../../../store/tickets/commands/command-entry.js';
 import { BASE_REQUEST_KEY, isBackupKey } from '../backup-keys.js';
@@ -56,12 +57,12 @@ export function changesOf(log: pb.GroupLog): Changes {
   return changes;
 }
 
-const onlyReads = ({ getOutcome, kvTxn }: pb.Command.$Properties): boolean =>
-  kvTxn ? [...(kvTxn.success ?? []), ...(kvTxn.failure ?? [])].every(({ get }) => get) : Boolean(getOutcome);
+const onlyReads = ({ getOutcome, kvTxn }: pb.Command): boolean =>
+  kvTxn ? [...kvTxn.success, ...kvTxn.failure].every(({ get }) => get) : Boolean(getOutcome);
 
-function count(changes: Changes, command: pb.Command.$Properties): void {
+function count(changes: Changes, command: pb.Command): void {
   const { purchase, publish, amend, kvDelete, kvDeletePage } = command;
-  for (const key of kvDeletePage?.keys ?? []) count(changes, { kvDelete: { key } });
+  for (const key of kvDeletePage?.keys ?? []) count(changes, new pb.Command({ kvDelete: { key } }));
   if (kvDeletePage) return;
   const key = commandPlainKey(command) ?? '';
   if (key === BASE_REQUEST_KEY) changes.baseRequests += 1;
@@ -70,9 +71,6 @@ function count(changes: Changes, command: pb.Command.$Properties): void {
   if (kvDelete && !isServiceKey(key)) changes.deleted += 1;
   if (purchase) changes.purchases += 1;
   if (publish) changes.published += 1;
-  if (amend?.run)
-    changes[amend.cancel ? 'cancelled' : 'amended'].push(
-      `${amend.run.line}/${amend.run.train}/${amend.run.date}`,
-    );
+  if (amend?.run) changes[amend.cancel ? 'cancelled' : 'amended'].push(runPath(amend.run));
   if (kvDelete?.key?.startsWith(ERASED_PREFIX)) changes.erased.push(kvDelete.key.slice(ERASED_PREFIX.length));
 }

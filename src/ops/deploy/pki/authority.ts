@@ -243,11 +243,11 @@ function validityPeriod({ nowMs, lengthMs }: Validity): { notBeforeMs: number; n
 
 /** Lists the key before the certificate, so that a process that sees the new certificate on disk also finds the matching key. */
 function files(path: string, certificate: string, key: KeyObject): NewFile[] {
-  const made: CertificateFiles = {
+  const issued: CertificateFiles = {
     certificate: { path: `${path}.crt`, text: certificate, secret: false },
     key: { path: `${path}.key`, text: pemOf(key, 'pkcs8'), secret: true },
   };
-  return [made.key, made.certificate];
+  return [issued.key, issued.certificate];
 }
 
 function pemOf(key: KeyObject, type: 'spki' | 'pkcs8'): string {

@@ -59,7 +59,7 @@ const SIGNS_CERTIFICATES = bits(Buffer.of(0x06), 1);
 /** Signs a certificate and returns it in PEM format. */
 export function issue(request: CertificateRequest, issuer: Issuer): string {
   const spki = spkiOf(request.publicKey);
-  const subject = nameOf(request.subject);
+  const subject = encodeName(request.subject);
   const issuerName = issuer.certificate === undefined ? subject : subjectOf(issuer.certificate);
   const issuerSpki = issuer.certificate === undefined ? spki : spkiOf(issuer.certificate.publicKey);
   const serial = randomBytes(16);
@@ -107,7 +107,7 @@ function extension(id: string, content: Buffer, critical = false): Buffer {
   return sequence(oid(id), ...(critical ? [boolean(true)] : []), octets(content));
 }
 
-function nameOf({ commonName, organization, unit }: Subject): Buffer {
+function encodeName({ commonName, organization, unit }: Subject): Buffer {
   const part = (id: string, text: string): Buffer => set(sequence(oid(id), utf8(text)));
   return sequence(
     part(NAMES.organization, organization),

@@ -35,7 +35,7 @@ function partsOf(client: RailkvClient): JoinParts {
     version: '0.1.0',
     checkPorts: () => Promise.resolve(),
     makeStore: () => Promise.resolve(),
-    say: () => {},
+    print: () => {},
     wait: () => Promise.resolve(),
   };
 }

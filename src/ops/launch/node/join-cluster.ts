@@ -51,7 +51,7 @@ export interface JoinParts {
   readonly checkCertificate?: (node: ListeningNode) => void;
   /** Creates the node's empty store. @param peers The other nodes of the cluster. */
   readonly makeStore: (node: JoinedNode, directory: string, peers: readonly NodeAddress[]) => Promise<void>;
-  readonly say: (text: string) => void;
+  readonly print: (text: string) => void;
   readonly wait: (ms: number) => Promise<void>;
 }
 
@@ -112,10 +112,10 @@ export async function joinCluster(parts: JoinParts): Promise<JoinResult> {
     const directory = storeOf(parts.data, node);
     rmSync(directory, { recursive: true, force: true }); // A store left by an interrupted join never served, so deleting it is safe.
     await parts.makeStore(node, directory, peers);
-    const made: JoinedNode = { ...node, phase: 'made' };
-    writeJoinedNode(parts.data, made);
-    parts.say(`node ${made.nodeId} joined cluster ${made.clusterId}`);
-    return { node: made, peers: new Map() };
+    const complete: JoinedNode = { ...node, phase: 'made' };
+    writeJoinedNode(parts.data, complete);
+    parts.print(`node ${complete.nodeId} joined cluster ${complete.clusterId}`);
+    return { node: complete, peers: new Map() };
   } finally {
     await client.close();
   }
@@ -153,7 +153,7 @@ async function begin({ data, settings }: JoinParts, client: RailkvClient): Promi
  * the node id was chosen automatically and another node took it in the meantime, the next free id is used.
  */
 async function register(
-  { data, settings, version, say, wait }: JoinParts,
+  { data, settings, version, print, wait }: JoinParts,
   client: RailkvClient,
   begun: JoinedNode,
 ): Promise<{ node: JoinedNode; peers: readonly NodeAddress[] }> {
@@ -194,7 +194,7 @@ async function register(
       // released.
       if (error instanceof RailkvError && error.reason === 'ADDRESS_IN_USE' && waited < TAKE_OVER.tries) {
         if (waited === 0)
-          say(`${error.message}\nwaiting up to 40 s for the cluster to detect that the old node is down`);
+          print(`${error.message}\nwaiting up to 40 s for the cluster to detect that the old node is down`);
         waited += 1;
         await wait(TAKE_OVER.pauseMs);
         continue;

@@ -39,8 +39,8 @@ export async function joinNode(
         exitCode: EXIT.unavailable,
       });
     },
-    makeStore: (made, directory, peers) => makeStore(request.data, made, directory, peers, host.version),
-    say: (text) => host.terminal.err(`${text}\n`),
+    makeStore: (joined, directory, peers) => makeStore(request.data, joined, directory, peers, host.version),
+    print: (text) => host.terminal.err(`${text}\n`),
     wait: (ms) => host.terminal.pause(ms),
   });
 }

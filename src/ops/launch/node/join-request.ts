@@ -117,16 +117,16 @@ function certsOf(directory: string, id: string | undefined): NonNullable<JoinedN
       'pass the id that the certificates were created for, such as --id n4',
     );
   const path = join(directory, `${id}.peer.crt`);
-  const made = `create them: railkv cert node ${shellWord(id)} --host HOST --dir DIR, where DIR holds the CAs`;
+  const nextStep = `create them: railkv cert node ${shellWord(id)} --host HOST --dir DIR, where DIR holds the CAs`;
   let names: string | undefined;
   try {
     names = new X509Certificate(readFileSync(path)).subjectAltName;
   } catch (error) {
-    throw new UsageError(`cannot read the certificate ${path}: ${whyUnreadable(error)}`, made);
+    throw new UsageError(`cannot read the certificate ${path}: ${whyUnreadable(error)}`, nextStep);
   }
   const principal = principalOfNames(names);
   if (principal?.kind !== 'node' || principal.node !== id)
-    throw new UsageError(`${path} is not a certificate of node ${id}`, made);
+    throw new UsageError(`${path} is not a certificate of node ${id}`, nextStep);
   return { directory, clusterName: principal.cluster };
 }
 

@@ -39,7 +39,7 @@ export interface ServicesCredentials {
   stop(): void;
 }
 
-const MAKE =
+const CREATE_STEP =
   'create one with railkv cert client services --role service --host ADDRESS, and pass it with --cert';
 
 /**
@@ -63,7 +63,7 @@ export function credentialsOfServices(
   // operator, and buyers could not verify that as a server certificate.
   const cert = source.cert ?? (existsSync(beside) ? beside : source.env['RAILKV_CERT'] || undefined);
   if (cert === undefined)
-    throw new UsageError('services of a secure cluster need a certificate of their own', MAKE);
+    throw new UsageError('services of a secure cluster need a certificate of their own', CREATE_STEP);
   const keyOfShell = cert === source.env['RAILKV_CERT'] ? source.env['RAILKV_KEY'] || undefined : undefined;
   const key = source.key ?? keyOfShell ?? cert.replace(/(\.crt|\.pem)?$/, '.key');
   const tokenFile = source.token ?? source.env['RAILKV_TOKEN'] ?? '';
@@ -129,5 +129,5 @@ function clusterIn(certificate: string, path: string): string {
   if (principal?.kind === 'caller' && principal.role === 'service') return principal.cluster;
   const whose =
     principal === undefined ? 'has no railkv identity' : `belongs to ${describePrincipal(principal)}`;
-  throw new UsageError(`${path} ${whose}, but a certificate with the role service is required`, MAKE);
+  throw new UsageError(`${path} ${whose}, but a certificate with the role service is required`, CREATE_STEP);
 }

@@ -9,7 +9,7 @@ import type { RailkvClient } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
 import { loadOrigin } from '../../../railway/fares/fare-origin.js';
-import { FareRecorder } from '../../../railway/services/orders/fare-recorder.js';
+import { FareRecorder } from '../../../railway/services/orders/fares/fare-recorder.js';
 import type { ClusterFile } from '../../local-cluster/cluster-file.js';
 import type { ConnectionValues, Launcher } from '../launcher.js';
 import { packageRoot } from '../package-root.js';

@@ -12,7 +12,7 @@ import type { NotificationsOptions } from '../../../railway/services/main/make-n
 import type { ProviderSettings } from '../../../railway/services/main/make-providers.js';
 import type { BankSettings } from '../../../railway/services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../railway/services/main/run-services.js';
-import type { PassengerSecret } from '../../../railway/services/orders/passenger-ids.js';
+import type { PassengerSecret } from '../../../railway/services/orders/buyers/passenger-ids.js';
 import type { ChargebackRule } from '../../../railway/services/payments/chargebacks.js';
 import type { BarcodeSigner } from '../../../rules/orders/barcode.js';
 import { addressProblem } from '../../../server/config/field-schemas.js';

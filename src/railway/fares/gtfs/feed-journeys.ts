@@ -6,6 +6,7 @@
  * line. A station is found by the name under which an import has registered it. The search works without knowing the options of
  * the import, and also while the feed is newer than the last import.
  */
+import { DAY_S } from '../../../rules/dates.js';
 import { foldName, isAlike } from '../../../rules/stations/station-names.js';
 import { dayStartMs } from '../../../rules/zone-offsets.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -19,7 +20,6 @@ import { TrainLines } from '../../timetable/train-lines.js';
 import type { Leg } from './fare-rules.js';
 import { type FeedTrain, readFeedTrains } from './feed-trains.js';
 
-const DAY_S = 86_400;
 /** The UTC offset of every time zone is a multiple of this, so the local date cannot change within such a period. */
 const QUARTER_HOUR_MS = 900_000;
 

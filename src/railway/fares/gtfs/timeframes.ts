@@ -2,6 +2,7 @@
  * Reads the timeframes of GTFS-Fares v2, which limit a fare to some days and times (GTFS reference, timeframes.txt). They refer to
  * the local date and time at a stop, and not to the train's service day.
  */
+import { DAY_S } from '../../../rules/dates.js';
 import type { CsvRow } from '../../../text/table.js';
 import { dateIn, isoIn } from '../../../text/time-zones.js';
 import { wholeNumber } from '../../../text/whole-number.js';
@@ -15,7 +16,6 @@ import { readFareFile } from './fare-rules.js';
 
 const FILE = 'timeframes.txt';
 const WEEKDAYS = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday'];
-const DAY_S = 86_400;
 
 export interface Timeframes {
   has(group: string): boolean;

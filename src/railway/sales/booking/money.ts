@@ -19,7 +19,7 @@ export interface AbsentMember {
   readonly absence: Absence;
 }
 
-export interface Booking {
+export interface LinkedOrders {
   readonly buyer: string;
   /** The order from which the booking was read. It is also a member. */
   readonly order: Order;
@@ -44,7 +44,7 @@ export async function findSecondary(
 export const linkTo = ({ links }: Order, { reference }: Order): OrderLink | undefined =>
   links?.find((link) => link.role === 'primary' && link.reference === reference);
 
-export async function readBooking(store: OrderSource, order: Order, buyer: string): Promise<Booking> {
+export async function readBooking(store: OrderSource, order: Order, buyer: string): Promise<LinkedOrders> {
   const ancestors = new Map([[order.reference, order]]);
   let top = order;
   for (
@@ -70,7 +70,7 @@ export async function readBooking(store: OrderSource, order: Order, buyer: strin
 }
 
 /** Returns the booking with a newer state of one member. */
-export function withOrder(booking: Booking, order: Order): Booking {
+export function withOrder(booking: LinkedOrders, order: Order): LinkedOrders {
   const newer = (known: Order): Order => (known.reference === order.reference ? order : known);
   const members = booking.members.map((member) => ({ ...member, order: newer(member.order) }));
   return { ...booking, order: newer(booking.order), members };

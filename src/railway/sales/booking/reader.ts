@@ -18,7 +18,7 @@ import { type BuyerCall, findOrder, ifPresent, type OrderSource } from './read.j
 const LINKED_READ_MS = 2_000;
 
 /** The facts about an itinerary that affect the refund of one leg. */
-export interface Standing {
+export interface ItineraryFacts {
   /** The reference of the order that took the itinerary's payment. */
   readonly reference: string;
   /** The time until which a broken connection waives the leg's fees, or 0. */
@@ -61,20 +61,20 @@ export class BookingReader {
    * @param asked The passengers, or empty for all sold tickets. The fee is waived only if the itinerary of each is broken.
    * @throws RailkvError SERVER_BUSY if a leg cannot be read, because the buyer might be charged a fee that is waived.
    */
-  async standing(order: Order, asked: readonly string[]): Promise<Standing | undefined> {
+  async itineraryFacts(order: Order, asked: readonly string[]): Promise<ItineraryFacts | undefined> {
     if (order.links === undefined) return undefined;
-    let standing: Standing | undefined;
+    let itineraryFacts: ItineraryFacts | undefined;
     for (const passenger of soldTickets(order, asked)) {
       const booking = await this.itinerary(order, passenger);
       if (booking === undefined) return undefined;
       const { free } = await this.itineraryBreaks(order, [passenger]);
       const untilMs = free.find((leg) => leg.order.reference === order.reference)?.untilMs ?? 0;
-      standing = {
+      itineraryFacts = {
         reference: booking.reference,
-        brokenUntilMs: Math.min(untilMs, standing?.brokenUntilMs ?? untilMs),
+        brokenUntilMs: Math.min(untilMs, itineraryFacts?.brokenUntilMs ?? untilMs),
       };
     }
-    return standing;
+    return itineraryFacts;
   }
 
   /**
@@ -85,7 +85,7 @@ export class BookingReader {
     const times: number[] = [];
     for (const passenger of passengers) {
       const legs = (await this.itinerary(order, passenger))?.legs ?? [];
-      const brokenUntilMs = (await this.standing(order, [passenger]))?.brokenUntilMs ?? 0;
+      const brokenUntilMs = (await this.itineraryFacts(order, [passenger]))?.brokenUntilMs ?? 0;
       times.push(
         Math.max(
           brokenUntilMs,

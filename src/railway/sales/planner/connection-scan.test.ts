@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { TrainSchedule } from '../../../client/index.js';
-import { addDays } from '../../../rules/dates.js';
+import { addDays, HOUR_MS } from '../../../rules/dates.js';
 import { dayNumber } from '../../../rules/stations/station-transfers.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { DEFAULT_RULES } from '../rules/rules.js';
@@ -18,7 +18,6 @@ import { Network } from './network.js';
 /** The clocks of Berlin go back on this date. */
 const DATE = '2026-10-25';
 const DATES = [-2, -1, 0, 1, 2].map((days) => addDays(DATE, days));
-const HOUR_MS = 3_600_000;
 const STATIONS: readonly TransferStation[] = [...'ABCDEFGH'].map((code) => ({
   code,
   name: `Station ${code}`,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { MINUTE_MS } from '../../../rules/dates.js';
 import { DEFAULT_RULES, readRules } from './rules.js';
 import { connectionFault, type TimedLeg, type TransferStation, transferMs } from './transfer-rules.js';
 
-const MINUTE_MS = 60_000;
 const run = { line: 'main', train: 'G1', date: '2026-12-01' };
 const SOUTH = { code: 'NKH', name: '南京南', also: ['Nanjing South'], city: '南京' };
 const CENTRAL = { code: 'NJH', name: '南京', city: '南京' };

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { FareTables } from '../../../client/index.js';
 import type { RunKey } from '../../../client/types/ticket-types.js';
 import type { pb } from '../../../proto/index.js';
+import { HOUR_MS, MINUTE_MS } from '../../../rules/dates.js';
 import { foldName } from '../../../rules/stations/station-names.js';
 import {
   dayNumber,
@@ -22,8 +23,6 @@ import {
 import { formatDuration } from '../../../text/quantities.js';
 import { duration, isOff } from './rule-values.js';
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const TRANSFERS_MAX = 5_000;
 
 const transferTime = duration.refine(

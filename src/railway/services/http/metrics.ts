@@ -40,10 +40,10 @@ export class ServicesMetrics {
 
   async text(): Promise<string> {
     const registry = new Registry();
-    const made = new Map<string, Counter | Gauge>();
+    const registered = new Map<string, Counter | Gauge>();
     for (const { name, help, value, labels = {} } of this.metrics()) {
       const options = { name, help, labelNames: Object.keys(labels), registers: [registry] };
-      const metric = made.getOrInsertComputed(name, () =>
+      const metric = registered.getOrInsertComputed(name, () =>
         name.endsWith('_total') ? new Counter(options) : new Gauge(options),
       );
       metric.inc(labels, value);

@@ -142,7 +142,7 @@ function reachable(bound: string, reached: string): string {
   return isWildcardHost(host) ? formatAddress({ host: hostOf(reached), port }) : bound;
 }
 
-interface Made {
+interface ServiceSet {
   readonly orders: Orders | undefined;
   readonly payments: Payments | undefined;
   readonly notifications: Notifications | undefined;
@@ -161,7 +161,7 @@ class ServicesRun {
   readonly #metrics: ServicesMetrics;
   readonly #admission: Admission;
   #railkv: RailkvClient | undefined;
-  #made: Made = { orders: undefined, payments: undefined, notifications: undefined };
+  #current: ServiceSet = { orders: undefined, payments: undefined, notifications: undefined };
   /** The services that report faults, including a payment service that only the local order service uses. */
   #reporting: readonly (Partial<HasFaults> | undefined)[] = [];
   #listener: ServicesServer | undefined;
@@ -191,12 +191,12 @@ class ServicesRun {
     const takeWebhook: TakesWebhooks['takeWebhook'] = async (webhook, admit) => {
       const refusal = this.#readiness?.refusal('nodes');
       if (refusal !== undefined) throw refusal;
-      return await (this.#made.payments ?? fail('this process serves no payments')).takeWebhook(
+      return await (this.#current.payments ?? fail('this process serves no payments')).takeWebhook(
         webhook,
         admit,
       );
     };
-    const posted = (post: Post) => this.#made.payments && postedWebhook({ takeWebhook }, post, env.log);
+    const posted = (post: Post) => this.#current.payments && postedWebhook({ takeWebhook }, post, env.log);
     if (options.webhookListener !== undefined && options.only.has('payments'))
       this.#webhooks = new WebhookListener(options.webhookListener, posted, env);
     this.#http = new HttpServer({
@@ -241,8 +241,8 @@ class ServicesRun {
       withdrawals: options.withdrawals,
       http: reachable(http, advertise),
     };
-    this.#made = await this.#make(dependencies);
-    const { orders, payments, notifications, rooms } = this.#made;
+    this.#current = await this.#create(dependencies);
+    const { orders, payments, notifications, rooms } = this.#current;
     // Record in the cluster which lines have fares before serving the first order. Clients need that record when this process is
     // down, which can happen at any time.
     const recorder = orders && this.makers.fareRecorder?.(dependencies);
@@ -271,7 +271,7 @@ class ServicesRun {
         withdrawn: options.withdrawn,
         credentials: () => this.#credentials(),
       },
-      this.#made,
+      this.#current,
     );
     const client = await this.#listener.start(options.client);
     const webhooks = await this.#webhooks?.listen();
@@ -301,7 +301,7 @@ class ServicesRun {
    * The order service asks the payment service for payment links. The payment service is stateless, so a local instance is created even if
    * this process does not serve payments.
    */
-  async #make(dependencies: ServiceDependencies): Promise<Made> {
+  async #create(dependencies: ServiceDependencies): Promise<ServiceSet> {
     const { only } = this.options;
     const { makers } = this;
     const payments = only.has('payments') || only.has('orders') ? makers.payments(dependencies) : undefined;
@@ -352,7 +352,7 @@ class ServicesRun {
 
   #updateServing(): void {
     this.#listener?.setServing(this.#whyNotReady() === undefined);
-    this.#made.payments?.updateSubscription?.();
+    this.#current.payments?.updateSubscription?.();
     this.#servingTimer = this.env.clock.after(SERVING_MS, () => this.#updateServing());
   }
 
@@ -366,7 +366,7 @@ class ServicesRun {
   }
 
   #samples(): MetricSample[] {
-    const { orders, rooms, payments, notifications } = this.#made;
+    const { orders, rooms, payments, notifications } = this.#current;
     const { connections, rejectedConnections } = this.#listener?.stats() ?? {
       connections: 0,
       rejectedConnections: 0,

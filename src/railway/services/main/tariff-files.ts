@@ -12,7 +12,7 @@ import { type FareOrigin, loadOrigin } from '../../fares/fare-origin.js';
 import type { FareTable } from '../../fares/fare-table.js';
 import { sampleTrains } from '../../fares/sample-fares.js';
 import { DEFAULT_RULES, type Rules, readRules } from '../../sales/rules/rules.js';
-import type { Tariff } from '../orders/tariff.js';
+import type { Tariff } from '../orders/fares/tariff.js';
 import type { Fault } from '../services.js';
 
 const POLL_MS = 1_000;

@@ -57,7 +57,7 @@ export class QueuedOrders
   /** For each order, a promise that resolves when its last queued event is done. It serialises the events of one order. */
   readonly #turns = new Map<string, Promise<void>>();
   /** For each order in progress, the last revision that was recorded as delivered or given up. */
-  readonly #told = new Map<string, number>();
+  readonly #delivered = new Map<string, number>();
   #stopping = false;
   #published = 0;
 
@@ -85,8 +85,8 @@ export class QueuedOrders
     options?: Parameters<LedgerApi['recordNotification']>[2],
   ): Promise<Order> {
     const order = await this.parts.railkv.ledger.recordNotification(reference, result, options);
-    const name = nameOf(reference, options?.buyer);
-    if (this.#turns.has(name)) this.#told.set(name, result.revision);
+    const name = orderKey(reference, options?.buyer);
+    if (this.#turns.has(name)) this.#delivered.set(name, result.revision);
     return order;
   }
 
@@ -125,7 +125,7 @@ export class QueuedOrders
       return;
     }
     const { buyer, revision } = pointer.data;
-    const name = nameOf(pointer.subject, buyer);
+    const name = orderKey(pointer.subject, buyer);
     await this.#inTurn(name, async () => {
       const order = await this.#lookUp(pointer);
       if (isTold(order, revision)) return;
@@ -133,9 +133,9 @@ export class QueuedOrders
       // would leave the outbox. Its event might then never be published, and other consumers of the queue would miss it.
       const changes = order.changes?.slice(0, revision) ?? [];
       const sinceMs = changes.at(-1)?.atMs ?? 0;
-      this.#told.delete(name);
+      this.#delivered.delete(name);
       await take({ kind: 'messages', buyer, order: { ...order, changes }, sinceMs, again });
-      if ((this.#told.get(name) ?? 0) < revision) throw new Error('the buyer has not been notified yet');
+      if ((this.#delivered.get(name) ?? 0) < revision) throw new Error('the buyer has not been notified yet');
     });
   }
 
@@ -148,7 +148,7 @@ export class QueuedOrders
     } finally {
       if (this.#turns.get(name) === over) {
         this.#turns.delete(name);
-        this.#told.delete(name);
+        this.#delivered.delete(name);
       }
     }
   }
@@ -188,6 +188,6 @@ export class QueuedOrders
 }
 
 /** Identifies an order. The buyer is included because two buyers can have the same reference. */
-const nameOf = (reference: string, buyer = ''): string => `${buyer} ${reference}`;
+const orderKey = (reference: string, buyer = ''): string => `${buyer} ${reference}`;
 
 const isTold = ({ told = 0 }: Order, revision: number): boolean => told >= revision;

@@ -2,11 +2,9 @@
  * The retry schedule for undelivered messages, with the backoff that Standard Webhooks recommends. The next attempt depends only
  * on the age of the order change, so a process that knows nothing of earlier attempts continues at the right step.
  */
-import type { Random } from '../../../env/env.js';
 
-const SECOND_MS = 1_000;
-const MINUTE_MS = 60 * SECOND_MS;
-const HOUR_MS = 60 * MINUTE_MS;
+import type { Random } from '../../../env/env.js';
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../../rules/dates.js';
 
 const PAUSES_MS = [
   5 * SECOND_MS,

@@ -25,12 +25,14 @@ export interface RenderedMessage {
   readonly text: string;
 }
 
-const nameOf = (language: Language, kind: AnyMessage['kind'] | 'choice withdrawn'): string =>
+const templateName = (language: Language, kind: AnyMessage['kind'] | 'choice withdrawn'): string =>
   `${language}/${kind.replaceAll(' ', '-')}.txt`;
 
 /** The language and message kind of every template, such as `en/sold.txt`. */
 export const TEMPLATE_NAMES: readonly string[] = LANGUAGES.flatMap((language) =>
-  [...MESSAGE_KINDS, 'lost' as const, 'choice withdrawn' as const].map((kind) => nameOf(language, kind)),
+  [...MESSAGE_KINDS, 'lost' as const, 'choice withdrawn' as const].map((kind) =>
+    templateName(language, kind),
+  ),
 );
 
 /** These fields are not isolated, because readers copy them and templates put them into links. */
@@ -61,7 +63,7 @@ export class Templates {
     const textOf = (field: FieldName): string =>
       message.kind === 'lost' ? (lossFields(message)[field] ?? '') : FIELDS[field](message, language);
     const kind = message.kind === 'withdrawn' && message.remainingChoices ? 'choice withdrawn' : message.kind;
-    const lines = (this.#lines.get(nameOf(language, kind)) ?? []).flatMap((parts, at) => {
+    const lines = (this.#lines.get(templateName(language, kind)) ?? []).flatMap((parts, at) => {
       const texts = parts.map((part) => {
         if (typeof part === 'string') return part;
         return (IDENTIFIERS.includes(part.field) ? escapeControls : escapeAndIsolate)(textOf(part.field));

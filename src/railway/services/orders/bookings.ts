@@ -26,16 +26,16 @@ import {
   purchasesOf,
   totalOf,
 } from './booking-plan.js';
-import type { Page } from './buyer-orders.js';
-import { TURN_MS_MAX } from './buyer-turns.js';
+import type { Page } from './buyers/buyer-orders.js';
+import { TURN_MS_MAX } from './buyers/buyer-turns.js';
 import { Connections, rideOf } from './connections.js';
+import type { Tariff } from './fares/tariff.js';
 import { finishStep } from './finish-step.js';
 import { isRefusal } from './is-refusal.js';
 import type { OperationCall } from './operation-call.js';
 import { checkPrice, holdMs, type OrderIntent } from './order-intent.js';
 import { isListed, isOf, type PlacingSteps, reused, unknown } from './placing-steps.js';
 import { release } from './replacement.js';
-import type { Tariff } from './tariff.js';
 
 /** Settles the links of an order now, and returns the order. It does not fail, because the outbox repeats the work. */
 export type SettleLinks = (caller: Caller, buyer: string, order: Order, call: CallOptions) => Promise<Order>;

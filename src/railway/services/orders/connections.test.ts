@@ -1,10 +1,11 @@
 /** Tests that a row of the rule `transfers` with a misspelt station lets no change be sold that it may have been meant to forbid. */
+
 import { expect, it } from 'vitest';
+import { MINUTE_MS } from '../../../rules/dates.js';
 import { readRules } from '../../sales/rules/rules.js';
 import { Connections, type Ride } from './connections.js';
 
 const STATIONS = ['VNP', 'NKH', 'AOH', 'TIP'].map((code) => ({ code, name: `${code} station` }));
-const MINUTE_MS = 60_000;
 
 const tickets = {
   stations: async (names: readonly string[]) =>

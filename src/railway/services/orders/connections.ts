@@ -53,24 +53,24 @@ export class Connections {
    * Checks a new itinerary. The return journey may start at any station.
    * @throws RailkvError BAD_CONNECTION
    */
-  async check(outward: readonly Ride[], back: readonly Ride[]): Promise<readonly LegTimes[]> {
+  async check(outward: readonly Ride[], returning: readonly Ride[]): Promise<readonly LegTimes[]> {
     const first = await this.#fault(outward);
     if (first !== undefined) throw badConnection(first);
-    const second = await this.#fault(back);
+    const second = await this.#fault(returning);
     if (second !== undefined)
       throw badConnection({
         ...second,
         leg: outward.length + second.leg,
         message: `on the return journey, ${second.message}`,
       });
-    const [last, next] = [outward.at(-1), back[0]];
+    const [last, next] = [outward.at(-1), returning[0]];
     if (last && next && overlaps(last, next))
       throw badConnection({
         kind: 'overlap',
         leg: outward.length,
         message: 'the return journey departs before the outward journey arrives: choose a later train',
       });
-    const rides = [...outward, ...back];
+    const rides = [...outward, ...returning];
     const needs = await Promise.all(
       rides.map(async (ride, at) =>
         at === 0 || at === outward.length ? 0 : await this.transferMs(rides[at - 1]!, ride),

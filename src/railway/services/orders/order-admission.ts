@@ -9,7 +9,7 @@ import type { Clock } from '../../../env/env.js';
 import { sleep } from '../../../env/sleep.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
-import { BuyerTurns } from './buyer-turns.js';
+import { BuyerTurns } from './buyers/buyer-turns.js';
 import type { SoldOutJourneys } from './sold-out-journeys.js';
 
 /** An order waits for less time than the SDK does before it also tries another process. */

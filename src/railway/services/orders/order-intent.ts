@@ -9,8 +9,8 @@ import { checkPayingPassenger } from '../../sales/rules/passenger-rules.js';
 import { fareOfKind } from '../../sales/rules/reduced-fares.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import { timeToPayMs } from '../../sales/rules/rules.js';
-import type { Plan, PlannedStop } from './run-plans.js';
-import type { Tariff } from './tariff.js';
+import type { Plan, PlannedStop } from './fares/run-plans.js';
+import type { Tariff } from './fares/tariff.js';
 
 /** A validated order request, with its stops resolved against the run's timetable. */
 export interface OrderIntent {

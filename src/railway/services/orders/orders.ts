@@ -37,25 +37,25 @@ import { barcodesOf } from './barcodes.js';
 import { bookingReader, keepWaivers, placedBooking } from './booking-reader.js';
 import { Bookings, type SettleLinks } from './bookings.js';
 import { BoundedWaits } from './bounded-waits.js';
-import { BuyerOrders } from './buyer-orders.js';
+import { BuyerOrders } from './buyers/buyer-orders.js';
+import { eraseBuyer } from './buyers/erasure.js';
+import type { PassengerIds } from './buyers/passenger-ids.js';
+import { SavedPassengers } from './buyers/saved-passengers.js';
 import { Checkout } from './checkout.js';
-import { eraseBuyer } from './erasure.js';
-import { FareQuotes } from './fare-quotes.js';
-import { FareTables } from './fare-tables.js';
-import { FareWatch } from './fare-watch.js';
-import { LineSchedules } from './line-schedules.js';
+import { FareQuotes } from './fares/fare-quotes.js';
+import { FareTables } from './fares/fare-tables.js';
+import { FareWatch } from './fares/fare-watch.js';
+import { LineSchedules } from './fares/line-schedules.js';
+import { Pricing } from './fares/pricing.js';
+import { RunPlans } from './fares/run-plans.js';
+import { type Tariff, type TariffStatus, tariffStatus } from './fares/tariff.js';
 import { type OperationCall, operationCall } from './operation-call.js';
 import { OrderAdmission } from './order-admission.js';
 import { invalid } from './order-intent.js';
-import type { PassengerIds } from './passenger-ids.js';
 import { Placing } from './placing.js';
 import { PlacingSteps } from './placing-steps.js';
-import { Pricing } from './pricing.js';
 import { checkRefundInFull, Refunds, type TicketReturn } from './refunds.js';
-import { RunPlans } from './run-plans.js';
-import { SavedPassengers } from './saved-passengers.js';
 import { SoldOutJourneys } from './sold-out-journeys.js';
-import { type Tariff, type TariffStatus, tariffStatus } from './tariff.js';
 import { TicketChanges } from './ticket-changes.js';
 
 const LISTED = 20;
@@ -341,9 +341,9 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
   ): Promise<pb.PlacedOrder.$Properties> {
     const returned = await this.#returned(caller, request, deadlineMs, SETTLING);
     const reader = this.#reader(returned.buyer, deadlineMs, SETTLING);
-    const itinerary = await reader.standing(returned.order, returned.asked);
+    const itinerary = await reader.itineraryFacts(returned.order, returned.asked);
     if (itinerary?.brokenUntilMs) await keepWaivers(this.options.railkv.ledger, reader, returned.order);
-    const refund = this.#refunds.make({ ...returned, itinerary }, request.back);
+    const refund = this.#refunds.refund({ ...returned, itinerary }, request.back);
     return placedOrder(await refund.catch(about(returned.order)));
   }
 
@@ -432,7 +432,7 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   async #inItinerary(returned: TicketReturn, deadlineMs: number): Promise<TicketReturn> {
     const { order, asked, buyer } = returned;
-    return { ...returned, itinerary: await this.#reader(buyer, deadlineMs).standing(order, asked) };
+    return { ...returned, itinerary: await this.#reader(buyer, deadlineMs).itineraryFacts(order, asked) };
   }
 
   #reader(buyer: string, deadlineMs: number, priority?: CallOptions): BookingReader {

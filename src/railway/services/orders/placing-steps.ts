@@ -22,16 +22,16 @@ import type { DatedRun, Rooms } from '../rooms/rooms.js';
 import type { Turn } from '../rooms/turn.js';
 import type { WantedSeats } from '../rooms/waitlist.js';
 import type { ChecksPrices } from '../services.js';
-import { type BuyerOrders, entryOf, type OrderToList, ordersOf, type Page } from './buyer-orders.js';
+import { type BuyerOrders, entryOf, type OrderToList, ordersOf, type Page } from './buyers/buyer-orders.js';
+import { checkLimits } from './buyers/limits.js';
+import type { Pricing } from './fares/pricing.js';
+import { allowsPurchase, type RunPlans, stopOf } from './fares/run-plans.js';
+import type { Tariff } from './fares/tariff.js';
 import { finishStep } from './finish-step.js';
 import { isRefusal } from './is-refusal.js';
-import { checkLimits } from './limits.js';
 import { checkDeadline, type OperationCall } from './operation-call.js';
 import { faresOf, hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
-import type { Pricing } from './pricing.js';
-import { allowsPurchase, type RunPlans, stopOf } from './run-plans.js';
 import type { SoldOutJourneys } from './sold-out-journeys.js';
-import type { Tariff } from './tariff.js';
 
 /** The timeout for reading the buyer's other orders. It is short because their lines may be unavailable. */
 const OTHER_ORDERS_READ_MS = 2_000;

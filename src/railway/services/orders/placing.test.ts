@@ -5,12 +5,12 @@ import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import { NewOrders } from '../new-orders.js';
-import type { BuyerOrders } from './buyer-orders.js';
+import type { BuyerOrders } from './buyers/buyer-orders.js';
+import type { RunPlans } from './fares/run-plans.js';
+import type { Tariff } from './fares/tariff.js';
 import { operationCall } from './operation-call.js';
 import { Placing } from './placing.js';
 import { type PlacingParts, PlacingSteps } from './placing-steps.js';
-import type { RunPlans } from './run-plans.js';
-import type { Tariff } from './tariff.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 const REFERENCE = 'jinghu/G1/2026-12-01/k1';

@@ -16,7 +16,8 @@ import { sum } from '../../sales/rules/refund-quote.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';
 import type { NewOrders } from '../new-orders.js';
 import type { Turn } from '../rooms/turn.js';
-import { entryOf, type Page } from './buyer-orders.js';
+import { entryOf, type Page } from './buyers/buyer-orders.js';
+import type { Tariff } from './fares/tariff.js';
 import type { OperationCall } from './operation-call.js';
 import { faresOf, holdMs, type OrderIntent } from './order-intent.js';
 import {
@@ -30,7 +31,6 @@ import {
   unknown,
 } from './placing-steps.js';
 import { furtherSeats, isUnchanged, replaceable, withCorrected } from './replacement.js';
-import type { Tariff } from './tariff.js';
 
 export class Placing {
   constructor(

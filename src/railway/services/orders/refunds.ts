@@ -7,7 +7,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { checkPassengerSelection } from '../../../rules/orders/passenger-selection.js';
 import { dateIn } from '../../../text/time-zones.js';
-import type { Standing } from '../../sales/booking/reader.js';
+import type { ItineraryFacts } from '../../sales/booking/reader.js';
 import { checkPayingPassengerStays } from '../../sales/rules/passenger-rules.js';
 import {
   faresOf,
@@ -18,7 +18,7 @@ import {
   sum,
 } from '../../sales/rules/refund-quote.js';
 import { type Rules, refundTermsOf } from '../../sales/rules/rules.js';
-import type { BuyerOrders, Page } from './buyer-orders.js';
+import type { BuyerOrders, Page } from './buyers/buyer-orders.js';
 import { cancelOpenChanges } from './change-claims.js';
 import { finishStep } from './finish-step.js';
 import type { OperationCall } from './operation-call.js';
@@ -33,7 +33,7 @@ export interface TicketReturn {
   readonly rules: Rules;
   readonly call: OperationCall;
   /** Present if the order is a leg of an itinerary. */
-  readonly itinerary?: Standing | undefined;
+  readonly itinerary?: ItineraryFacts | undefined;
 }
 
 /** The audit record of a call has a limited length, and must have room for the whole reason. */
@@ -69,18 +69,18 @@ export class Refunds {
 
   /**
    * Refunds the tickets.
-   * @param back The refund amount that the buyer was quoted.
+   * @param quotedAmount The refund amount that the buyer was quoted.
    * @throws RailkvError PRICE_CHANGED if the amount is different now, or any error of `quote`.
    */
-  async make(returned: TicketReturn, back: number): Promise<Order> {
+  async refund(returned: TicketReturn, quotedAmount: number): Promise<Order> {
     const { buyer, call } = returned;
     const reference = countedAs(returned);
     const checked = (page: Page | undefined): Quote => {
       const quote = this.#quote(returned, page);
-      if (quote.back === back) return quote;
+      if (quote.back === quotedAmount) return quote;
       throw new RailkvError(
         'PRICE_CHANGED',
-        `the refund is now ${formatAmount(quote.back, quote.currency)}, not ${formatAmount(back, quote.currency)}: nothing was refunded`,
+        `the refund is now ${formatAmount(quote.back, quote.currency)}, not ${formatAmount(quotedAmount, quote.currency)}: nothing was refunded`,
         { metadata: { back: String(quote.back), currency: quote.currency } },
       );
     };
@@ -97,7 +97,7 @@ export class Refunds {
       const used = { reference, atMs: this.clock.wallMs() };
       await finishStep(this.clock, call, () => this.listed.addFree(buyer, page, used, again, call));
     }
-    return await this.#record(returned, passengers, back, waiver);
+    return await this.#record(returned, passengers, quotedAmount, waiver);
   }
 
   /**

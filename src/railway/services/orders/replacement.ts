@@ -6,7 +6,7 @@
 import type { CallOptions, Order, TicketsApi } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { formatOrderReference } from '../../../rules/orders/order-reference.js';
-import type { Page } from './buyer-orders.js';
+import type { Page } from './buyers/buyer-orders.js';
 import { hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 
 /**

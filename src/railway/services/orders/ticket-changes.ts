@@ -23,16 +23,16 @@ import { checkPayingPassengerStays } from '../../sales/rules/passenger-rules.js'
 import { quoteRefund, soldTickets, sum } from '../../sales/rules/refund-quote.js';
 import { bookingReader, keepWaivers } from './booking-reader.js';
 import type { SettleLinks } from './bookings.js';
-import type { Page } from './buyer-orders.js';
+import type { Page } from './buyers/buyer-orders.js';
 import { readChangeClaims } from './change-claims.js';
 import { Connections, rideOf } from './connections.js';
+import type { Tariff } from './fares/tariff.js';
 import { isRefusal } from './is-refusal.js';
 import type { OperationCall } from './operation-call.js';
 import { holdMs, invalid, type OrderIntent } from './order-intent.js';
 import { type HoldTerms, isListed, isOf, type PlacingSteps, reused, unknown } from './placing-steps.js';
 import { refuseChecked, termsOf } from './refunds.js';
 import { isUnchanged } from './replacement.js';
-import type { Tariff } from './tariff.js';
 
 type Change = pb.ChangePurchase;
 

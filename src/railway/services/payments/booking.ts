@@ -3,7 +3,7 @@
 import type { Order, OrderLink } from '../../../client/index.js';
 import { tagOf } from '../../../rules/orders/order-tag.js';
 import { keptChangeFees } from '../../sales/booking/change-fees.js';
-import type { Booking, Member } from '../../sales/booking/money.js';
+import type { LinkedOrders, Member } from '../../sales/booking/money.js';
 import { keyOfLinked, keyOfLoss, keyOfRecord, keyOfTry, type RecordKey } from './refund-keys.js';
 
 /**
@@ -11,7 +11,10 @@ import { keyOfLinked, keyOfLoss, keyOfRecord, keyOfTry, type RecordKey } from '.
  * is returned instead.
  * @returns `absent` if the record belongs to an order that cannot be read, or undefined if the key names no known order
  */
-export function ownerOf({ root, members, absent }: Booking, key: RecordKey): Member | 'absent' | undefined {
+export function ownerOf(
+  { root, members, absent }: LinkedOrders,
+  key: RecordKey,
+): Member | 'absent' | undefined {
   const rootMember = members.find(({ order }) => order.reference === root);
   if (key.order === undefined) return rootMember ?? 'absent';
   for (const tag of [key.order, key.primary]) {
@@ -32,7 +35,7 @@ const keysOfLink = (payment: string, primary: Order, link: OrderLink): string[] 
   );
 
 /** The keys of the booking's refunds, for a provider that finds refunds only by their keys. */
-export const refundKeys = ({ members, absent }: Booking, payment: string): string[] => [
+export const refundKeys = ({ members, absent }: LinkedOrders, payment: string): string[] => [
   ...members.flatMap(({ order }) => [
     ...(order.money?.debts ?? [])
       .filter((debt) => debt.payment === payment)
@@ -46,7 +49,7 @@ export const refundKeys = ({ members, absent }: Booking, payment: string): strin
  * The keys of the refunds that a former cluster may have issued: one for each ticket and change fee beyond the known refund records, those of every
  * secondary, and that of a lost order. A known record may also have a second refund, for the remainder of its amount.
  */
-export function possibleRefundKeys({ members }: Booking, payment: string): string[] {
+export function possibleRefundKeys({ members }: LinkedOrders, payment: string): string[] {
   const keys = members.flatMap(({ order }) => {
     const known = order.money?.debts.length ?? 0;
     const own = numbers(known + order.tickets.length + keptChangeFees(order).length).flatMap((debt) =>

@@ -1,13 +1,13 @@
 /** Ends the unused tickets of a disputed payment. They get no refund record, because the payer's bank has taken the money back. */
 import { hasDeparted } from '../../../rules/trains/expected-times.js';
-import type { Booking } from '../../sales/booking/money.js';
+import type { LinkedOrders } from '../../sales/booking/money.js';
 import type { PaymentStore } from './payment-store.js';
 
 export type ChargebackRule = 'keep-tickets' | 'end-tickets';
 
 export async function endDisputedTickets(
   { ledger }: PaymentStore,
-  { members, buyer }: Booking,
+  { members, buyer }: LinkedOrders,
   payment: string,
   nowMs: number,
 ): Promise<void> {

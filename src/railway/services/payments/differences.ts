@@ -6,7 +6,7 @@
 import { formatAmount } from '../../../client/currency.js';
 import type { Order, ReceivedPayment, RefundResult } from '../../../client/index.js';
 import { forwarded, payerLink } from '../../../rules/orders/order-links.js';
-import type { Booking } from '../../sales/booking/money.js';
+import type { LinkedOrders } from '../../sales/booking/money.js';
 import type { PaidOrder, ProviderPayment, ProviderRefund } from './provider.js';
 import { type Cover, coverageOf, outcomeOf, totalOf } from './refund-coverage.js';
 
@@ -40,7 +40,7 @@ export function recordedMoney(
 }
 
 /** Returns the updates that bring a booking in line with the provider's record of a payment. */
-export function updatesFor(booking: Booking, payment: ProviderPayment): readonly OrderUpdate[] {
+export function updatesFor(booking: LinkedOrders, payment: ProviderPayment): readonly OrderUpdate[] {
   const { id, state } = payment;
   const { order } = booking;
   const { money } = order;
@@ -119,9 +119,9 @@ export const describeRest = (
   `the provider ${state === 'failed' ? 'failed to refund' : 'refunded'} ${amountIn(payment, amount)}${id && ` (refund ${id})`}, but the order has no such refund`;
 
 /** Describes where the amounts that the provider received and returned differ from those that the order records. */
-export function discrepancies(booking: Booking, payment: ProviderPayment): readonly string[] {
+export function discrepancies(booking: LinkedOrders, payment: ProviderPayment): readonly string[] {
   const { covers, rests, lostFailures } = coverageOf(booking, payment);
-  const nameOf = ({ order: { reference }, debt: { number } }: Cover): string =>
+  const describeCover = ({ order: { reference }, debt: { number } }: Cover): string =>
     `refund record ${number}${reference === booking.root ? '' : ` of ${reference}`}`;
   const recorded = recordedMoney(booking.order, payment.id);
   const { amount: received = 0, currency = recorded.currency } = payment.paid ?? {};
@@ -137,13 +137,13 @@ export function discrepancies(booking: Booking, payment: ProviderPayment): reado
       .filter(({ debt, missing }) => debt.note !== undefined && missing < debt.amount)
       .map(
         (cover) =>
-          `${nameOf(cover)} was closed with a note, and the provider refunded ${amountIn(payment, cover.debt.amount - cover.missing)} for it: the buyer may have been paid twice`,
+          `${describeCover(cover)} was closed with a note, and the provider refunded ${amountIn(payment, cover.debt.amount - cover.missing)} for it: the buyer may have been paid twice`,
       ),
     ...covers
       .filter(({ debt, missing }) => debt.state === 'back' && missing > 0)
       .map((cover) => {
-        const made = cover.debt.amount - cover.missing;
-        return `the order records ${amountIn(payment, cover.debt.amount)} as refunded (${nameOf(cover)}), but the provider ${made === 0 ? 'has no such refund' : `refunded only ${amountIn(payment, made)}`}`;
+        const refunded = cover.debt.amount - cover.missing;
+        return `the order records ${amountIn(payment, cover.debt.amount)} as refunded (${describeCover(cover)}), but the provider ${refunded === 0 ? 'has no such refund' : `refunded only ${amountIn(payment, refunded)}`}`;
       }),
   ];
 }

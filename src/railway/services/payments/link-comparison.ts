@@ -4,7 +4,7 @@
  */
 import type { Order, OrderLink } from '../../../client/index.js';
 import { tagOf } from '../../../rules/orders/order-tag.js';
-import { type Booking, findSecondary, linkTo } from '../../sales/booking/money.js';
+import { findSecondary, type LinkedOrders, linkTo } from '../../sales/booking/money.js';
 import type { Pass } from './comparison.js';
 import { amountIn } from './differences.js';
 import { awaitsPrimary } from './link-settlement.js';
@@ -25,7 +25,7 @@ export interface BrokenLink {
  */
 export async function brokenLinks(
   payments: Payments,
-  { buyer, members, absent }: Booking,
+  { buyer, members, absent }: LinkedOrders,
   payment: ProviderPayment,
   isLost: (payment: ProviderPayment) => boolean,
 ): Promise<BrokenLink[]> {
@@ -77,7 +77,7 @@ const ARCHIVED_SALE = 'the archive shows a sale that the store has lost';
  * the findings of an earlier one.
  */
 export function lostArchivedSales(
-  { members, absent }: Booking,
+  { members, absent }: LinkedOrders,
   payment: ProviderPayment,
   pass: Pass,
 ): readonly string[] {

@@ -4,15 +4,13 @@ import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
-import { DAY_MS } from '../../../rules/dates.js';
+import { DAY_MS, MINUTE_MS } from '../../../rules/dates.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
 import { DifferenceBook } from './difference-book.js';
 import { MoneyWatch } from './money-watch.js';
 import { ReconciliationShares } from './reconciliation-shares.js';
 import { Takeover } from './takeover.js';
 import { OPERATOR, RestorableShop } from './testing/restorable-shop.js';
-
-const MINUTE_MS = 60_000;
 
 let shop: RestorableShop;
 let order: Order;

@@ -4,7 +4,7 @@ import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
 import { pb } from '../../../proto/index.js';
-import { DAY_MS } from '../../../rules/dates.js';
+import { DAY_MS, MINUTE_MS } from '../../../rules/dates.js';
 import type { HttpSend } from '../http-exchange.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
 import { ProviderPayments } from './payments-service.js';
@@ -14,7 +14,6 @@ import { BankInMemory } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
 
-const MINUTE_MS = 60_000;
 const ALICE = { id: 'alice', role: 'buyer' } as const;
 const OPERATOR = { id: 'olga', role: 'operator' } as const;
 

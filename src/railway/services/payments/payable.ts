@@ -3,7 +3,7 @@ import { type Order, RailkvError, type Reason } from '../../../client/index.js';
 import { withOrder } from '../../../client/tickets/order-results.js';
 import { legShares } from '../../../rules/orders/order-links.js';
 import { trainNameOf } from '../../../rules/trains/train-names.js';
-import type { Booking } from '../../sales/booking/money.js';
+import type { LinkedOrders } from '../../sales/booking/money.js';
 import type { PaymentTerms } from './provider.js';
 
 /** @throws RailkvError NO_PRICE, DEPARTED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED */
@@ -33,7 +33,7 @@ export function checkPayable(order: Order, nowMs: number): void {
 }
 
 export function termsOf(
-  { order, root, buyer }: Booking,
+  { order, root, buyer }: LinkedOrders,
   cluster: string,
   language?: string,
 ): Omit<PaymentTerms, 'payByMs'> {

@@ -5,6 +5,7 @@ import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
+import { MINUTE_MS } from '../../../rules/dates.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
 import type { Webhook } from '../services.js';
 import { keyOfOrder } from './differences.js';
@@ -19,7 +20,6 @@ import { termsOf } from './testing/terms.js';
 const ALICE: Caller = { id: 'alice', role: 'buyer' };
 const BOB: Caller = { id: 'bob', role: 'buyer' };
 const OPERATOR: Caller = { id: 'olga', role: 'operator' };
-const MINUTE_MS = 60_000;
 
 let clock: VirtualClock;
 let orders: OrdersInMemory;

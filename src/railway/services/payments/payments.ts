@@ -6,7 +6,7 @@
 
 import { type Order, type OutboxTask, RailkvError } from '../../../client/index.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
-import { type Booking, findSecondary, readBooking, withOrder } from '../../sales/booking/money.js';
+import { findSecondary, type LinkedOrders, readBooking, withOrder } from '../../sales/booking/money.js';
 import { findOrder, isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { possibleRefundKeys, refundKeys } from './booking.js';
 import { keyOfOrder, type OrderUpdate, paidMoney, updatesFor } from './differences.js';
@@ -119,18 +119,18 @@ export class Payments implements PaymentSteps {
   /** Like `begin`, but without a read, for an order from `NewOrders`. If that order has changed, `begin` decides the result. */
   async beginNew(order: Order, buyer: string, nowMs: number, page: PageChoices): Promise<ProviderPayment> {
     const terms = termsOf(await readBooking(this.store, order, buyer), this.clusters.own);
-    const made = await this.#create({ ...terms, payByMs: order.holdUntilMs ?? 0, ...page });
-    this.#checkOurs(made);
+    const created = await this.#create({ ...terms, payByMs: order.holdUntilMs ?? 0, ...page });
+    this.#checkOurs(created);
     try {
-      const { state, money } = await this.store.ledger.openPayment(order.reference, made.id, { buyer });
-      if (state === 'held' && money?.state === 'open' && money.payment === made.id) return made;
+      const { state, money } = await this.store.ledger.openPayment(order.reference, created.id, { buyer });
+      if (state === 'held' && money?.state === 'open' && money.payment === created.id) return created;
     } catch (error) {
       if (!(error instanceof RailkvError && STATE_CHANGED.has(error.reason))) throw error;
     }
     return await this.begin(order.reference, buyer, nowMs, page);
   }
 
-  async #payable(reference: string, buyer: string): Promise<Booking> {
+  async #payable(reference: string, buyer: string): Promise<LinkedOrders> {
     const order = await this.order(reference, buyer);
     const payer = payerLink(order);
     if (payer === undefined) return await readBooking(this.store, order, buyer);
@@ -150,9 +150,9 @@ export class Payments implements PaymentSteps {
   async #create(terms: PaymentTerms): Promise<ProviderPayment> {
     const { own, formerly } = this.clusters;
     const first = keyOfOrder(terms.order) + (formerly.length > 0 ? ` ${own}` : '');
-    let made = await this.provider.create(terms, first);
-    while (returnedBy(made) > 0) made = await this.provider.create(terms, `${first} ${made.id}`);
-    return made;
+    let created = await this.provider.create(terms, first);
+    while (returnedBy(created) > 0) created = await this.provider.create(terms, `${first} ${created.id}`);
+    return created;
   }
 
   /**
@@ -218,7 +218,7 @@ export class Payments implements PaymentSteps {
     return await this.refunds.payBackAll(settled, buyer, owed);
   }
 
-  async #close(payment: ProviderPayment, booking: Booking): Promise<ProviderPayment> {
+  async #close(payment: ProviderPayment, booking: LinkedOrders): Promise<ProviderPayment> {
     if (payment.state === 'paid') return payment;
     await this.guard?.checkMayChange(payment);
     return await this.providerOf(payment.id).close(payment.id, this.#recorded(payment.id, booking));
@@ -257,7 +257,7 @@ export class Payments implements PaymentSteps {
   }
 
   /** Sends the store every update that the orders lack for this payment, and returns the updated booking. */
-  async update(booking: Booking, payment: ProviderPayment): Promise<Booking> {
+  async update(booking: LinkedOrders, payment: ProviderPayment): Promise<LinkedOrders> {
     const { order, buyer } = booking;
     // A restored order may be older than its payment, and then also older than its entry in the list.
     if (payment.paid !== undefined && order.money?.payment === undefined)
@@ -285,7 +285,7 @@ export class Payments implements PaymentSteps {
   }
 
   /** A restore point or the end of a recovered log can lie between the holds of an itinerary's legs, which must still be sold together or not at all. */
-  async #lacksLeg({ order, buyer }: Booking, payment: ProviderPayment): Promise<boolean> {
+  async #lacksLeg({ order, buyer }: LinkedOrders, payment: ProviderPayment): Promise<boolean> {
     if (order.state !== 'held' || !this.#mayBeAhead(payment)) return false;
     const legs = (order.links ?? []).filter(({ kind, role }) => kind === 'leg' && role === 'primary');
     return (await Promise.all(legs.map((link) => findSecondary(this.store, order, link, buyer)))).includes(
@@ -297,7 +297,7 @@ export class Payments implements PaymentSteps {
    * Records an unknown payment that must not buy tickets, because money has been returned from it or a leg is lost. The hold
    * is cancelled first. The store then makes a refund record for the whole amount, of which only the remainder is paid out.
    */
-  async #recordRefunded({ order, buyer }: Booking, payment: ProviderPayment): Promise<Order> {
+  async #recordRefunded({ order, buyer }: LinkedOrders, payment: ProviderPayment): Promise<Order> {
     const { reference, state, money } = order;
     const paid = paidMoney(payment);
     // The payment of a lost order does not concern a new order with the same reference.
@@ -315,18 +315,18 @@ export class Payments implements PaymentSteps {
   }
 
   /** Returns the booking and the payment as given if every refund matches a refund record, and otherwise reads both again. */
-  async confirmed(booking: Booking, payment: ProviderPayment): Promise<BookingAndPayment> {
+  async confirmed(booking: LinkedOrders, payment: ProviderPayment): Promise<BookingAndPayment> {
     return coverageOf(booking, payment).isByKeys ? { booking, payment } : await this.reread(booking, payment);
   }
 
   /** Reads the payment and then the orders, which therefore have a record of every refund that this cluster has issued for it. */
-  async reread(booking: Booking, known: ProviderPayment): Promise<BookingAndPayment> {
+  async reread(booking: LinkedOrders, known: ProviderPayment): Promise<BookingAndPayment> {
     const payment = await this.#getAgain(known, booking);
     return { payment, booking: await this.booking(booking.order.reference, booking.buyer) };
   }
 
   /** Keeps the total of refunds, which some providers report only in a listing. */
-  async #getAgain({ id, refunded }: ProviderPayment, booking: Booking): Promise<ProviderPayment> {
+  async #getAgain({ id, refunded }: ProviderPayment, booking: LinkedOrders): Promise<ProviderPayment> {
     return { ...(refunded !== undefined && { refunded }), ...(await this.get(id, booking)) };
   }
 
@@ -334,7 +334,7 @@ export class Payments implements PaymentSteps {
    * Reads an order, and the orders that share its payment.
    * @throws RailkvError ORDER_NOT_FOUND
    */
-  async booking(reference: string, buyer: string): Promise<Booking> {
+  async booking(reference: string, buyer: string): Promise<LinkedOrders> {
     return await readBooking(this.store, await this.order(reference, buyer), buyer);
   }
 
@@ -351,7 +351,7 @@ export class Payments implements PaymentSteps {
    * @param page The caller's choices, for a provider that builds a new payment link on every call.
    * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
    */
-  async get(id: string, booking: Booking, page: PageChoices = {}): Promise<ProviderPayment> {
+  async get(id: string, booking: LinkedOrders, page: PageChoices = {}): Promise<ProviderPayment> {
     const provider = this.providerOf(id);
     const recorded = { ...this.#recorded(id, booking), ...page };
     const payment = await provider.get(id, recorded);
@@ -373,7 +373,7 @@ export class Payments implements PaymentSteps {
     );
   }
 
-  #recorded(payment: string, booking: Booking): RecordedPayment {
+  #recorded(payment: string, booking: LinkedOrders): RecordedPayment {
     return {
       ...termsOf(booking, this.clusters.own),
       formerly: this.clusters.formerly,

@@ -3,6 +3,7 @@ import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { type Clock, silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { HOUR_MS, MINUTE_MS } from '../../../rules/dates.js';
 import type { HttpSend } from '../http-exchange.js';
 import { memoryKv } from '../orders/testing/memory-kv.js';
 import { ProviderPayments } from './payments-service.js';
@@ -11,8 +12,6 @@ import { BankInMemory, SECRET } from './testing/bank-in-memory.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
 import { termsOf } from './testing/terms.js';
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const PAYMENTS = 24;
 
 let clock: VirtualClock;

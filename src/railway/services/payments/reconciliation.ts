@@ -5,7 +5,7 @@
 
 import { type Order, RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import type { Booking } from '../../sales/booking/money.js';
+import type { LinkedOrders } from '../../sales/booking/money.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { archivedDifferences, SecondCharges, settlingRefunds } from './archived-payments.js';
 import { type ChargebackRule, endDisputedTickets } from './chargebacks.js';
@@ -181,7 +181,7 @@ export class Reconciliation {
   }
 
   /** Leaves a booking to an operator if it lacks an archived sale, because a repair could refund a fare that a passenger has used. */
-  async #compareArchive(booking: Booking, payment: ProviderPayment, pass: Pass): Promise<Comparison> {
+  async #compareArchive(booking: LinkedOrders, payment: ProviderPayment, pass: Pass): Promise<Comparison> {
     const lost = await this.#unlessClosed(payment, lostArchivedSales(booking, payment, pass));
     if (lost.open === undefined) return await this.#compareLinks(booking, payment, pass);
     const { open } = await this.#compareLinks(booking, payment, { ...pass, repairScope: 'nothing' });
@@ -189,7 +189,7 @@ export class Reconciliation {
   }
 
   /** Repairs the links first, because they decide which order a refund belongs to. */
-  async #compareLinks(booking: Booking, payment: ProviderPayment, pass: Pass): Promise<Comparison> {
+  async #compareLinks(booking: LinkedOrders, payment: ProviderPayment, pass: Pass): Promise<Comparison> {
     const { payments } = this.parts;
     const { order, buyer } = booking;
     if (
@@ -228,7 +228,7 @@ export class Reconciliation {
    * The orders and the payment cannot be read atomically, so discrepancies are confirmed by reading the orders both before and after
    * the payment. A discrepancy that appears with only one of the two reads comes from a refund in progress, and is ignored.
    */
-  async #compareAmounts(before: Booking, listed: ProviderPayment, pass: Pass): Promise<Comparison> {
+  async #compareAmounts(before: LinkedOrders, listed: ProviderPayment, pass: Pass): Promise<Comparison> {
     const { payments, clock } = this.parts;
     const disputed = listed.isDisputed ? [CHARGEBACK] : [];
     if (discrepancies(before, listed).length === 0) return await this.#unlessClosed(listed, disputed);
@@ -270,7 +270,11 @@ export class Reconciliation {
     return { ...next, findings: [mended, ...next.findings] };
   }
 
-  async #compareAgain({ order, buyer }: Booking, payment: ProviderPayment, pass: Pass): Promise<Comparison> {
+  async #compareAgain(
+    { order, buyer }: LinkedOrders,
+    payment: ProviderPayment,
+    pass: Pass,
+  ): Promise<Comparison> {
     return await this.#compareAmounts(
       await this.parts.payments.booking(order.reference, buyer),
       payment,
@@ -309,7 +313,7 @@ export class Reconciliation {
 
 const isGuess = ({ owed, rest }: ReturnedTickets): boolean => owed > rest.amount;
 
-const unlessGone = (call: Promise<Booking>): Promise<Booking | undefined> =>
+const unlessGone = (call: Promise<LinkedOrders>): Promise<LinkedOrders | undefined> =>
   call.catch((error: unknown) => {
     if (!isOrderGone(error)) throw error;
     return undefined;

@@ -10,7 +10,7 @@
  * within its own leg, because the tickets of a leg whose refund was lost must end, whatever the other legs are owed.
  */
 import type { RefundRecord } from '../../../client/index.js';
-import type { Booking, Member } from '../../sales/booking/money.js';
+import type { LinkedOrders, Member } from '../../sales/booking/money.js';
 import { ownerOf } from './booking.js';
 import type { ProviderPayment, ProviderRefund } from './provider.js';
 import { failedRecords, keyOfRecord, recordKeyOf, triesOf } from './refund-keys.js';
@@ -19,14 +19,14 @@ export const totalOf = (items: readonly { readonly amount: number }[]): number =
   items.reduce((sum, { amount }) => sum + amount, 0);
 
 /** The refunds that are made or pending. Money that the provider reports only in a total becomes one refund without id and key. */
-function standingRefunds({ refunds, refunded = 0 }: ProviderPayment): readonly ProviderRefund[] {
-  const standing = refunds.filter(({ state }) => state !== 'failed');
-  const amount = refunded - totalOf(standing);
-  return amount > 0 ? [...standing, { id: '', key: '', amount, state: 'made' }] : standing;
+function effectiveRefunds({ refunds, refunded = 0 }: ProviderPayment): readonly ProviderRefund[] {
+  const effective = refunds.filter(({ state }) => state !== 'failed');
+  const amount = refunded - totalOf(effective);
+  return amount > 0 ? [...effective, { id: '', key: '', amount, state: 'made' }] : effective;
 }
 
 /** The amount that the provider has returned to the payer, or is returning. */
-export const returnedBy = (payment: ProviderPayment): number => totalOf(standingRefunds(payment));
+export const returnedBy = (payment: ProviderPayment): number => totalOf(effectiveRefunds(payment));
 
 export interface Cover extends Member {
   readonly debt: RefundRecord;
@@ -58,7 +58,7 @@ export interface Coverage {
   readonly isByKeys: boolean;
 }
 
-export function coverageOf(booking: Booking, payment: ProviderPayment): Coverage {
+export function coverageOf(booking: LinkedOrders, payment: ProviderPayment): Coverage {
   const covers = booking.members.flatMap(({ order, leg }) =>
     (order.money?.debts ?? [])
       .filter((debt) => debt.payment === payment.id)
@@ -78,7 +78,7 @@ export function coverageOf(booking: Booking, payment: ProviderPayment): Coverage
     const owner = key && ownerOf(booking, key);
     return owner === 'absent' ? [] : [{ refund, owner, amount: refund.amount }];
   };
-  const rests = standingRefunds(payment).flatMap(restOf);
+  const rests = effectiveRefunds(payment).flatMap(restOf);
   for (const cover of covers) {
     const tries = triesOf(payment, cover.key);
     for (const rest of rests) if (tries.includes(rest.refund)) assign(rest, cover);

@@ -1,7 +1,7 @@
 /** The steps that issue, retry and close refunds. Like those of payments.ts, they are stateless and idempotent. */
 
 import { type Order, RailkvError, type RefundRecord } from '../../../client/index.js';
-import { type Booking, readBooking } from '../../sales/booking/money.js';
+import { type LinkedOrders, readBooking } from '../../sales/booking/money.js';
 import { resultOf } from './differences.js';
 import { isPaidWaiter, STATE_CHANGED } from './link-settlement.js';
 import type { ProviderRefund } from './provider.js';
@@ -90,7 +90,7 @@ export class Refunds {
   async endTickets(
     { booking, payment }: BookingAndPayment,
     { order, passengers, owed, changeFees }: ReturnedTickets,
-  ): Promise<Booking | undefined> {
+  ): Promise<LinkedOrders | undefined> {
     const { buyer } = booking;
     const refund = {
       passengers,

@@ -5,7 +5,7 @@
 
 import type { ChangeFee, Order } from '../../../client/index.js';
 import { keptChangeFees } from '../../sales/booking/change-fees.js';
-import type { Booking } from '../../sales/booking/money.js';
+import type { LinkedOrders } from '../../sales/booking/money.js';
 import { percentageOf } from '../../sales/rules/rounding.js';
 import { isPaidWaiter } from './link-settlement.js';
 import type { ProviderPayment } from './provider.js';
@@ -32,7 +32,7 @@ interface Sold {
  * Returns the tickets for each refund that railkv made, and whose record the store has lost. They are in the order that the refund's key
  * names, or else in an order that has replaced it. Ending the tickets of one result changes the others.
  */
-export function returnedTickets(booking: Booking, payment: ProviderPayment): ReturnedTickets[] {
+export function returnedTickets(booking: LinkedOrders, payment: ProviderPayment): ReturnedTickets[] {
   if (booking.order.money?.payment !== payment.id) return [];
   return lostRefunds(booking, payment).flatMap((rest) => {
     const { owner } = rest;
@@ -52,7 +52,7 @@ function changeFeesFor(order: Order, rest: Rest): ReturnedTickets | undefined {
  * A failed refund may have been paid another way, so it must get its own record back and stay failed. That is certain only if no other
  * refund is lost.
  */
-function lostRefunds(booking: Booking, payment: ProviderPayment): readonly Rest[] {
+function lostRefunds(booking: LinkedOrders, payment: ProviderPayment): readonly Rest[] {
   const { rests, lostFailures } = coverageOf(booking, payment);
   const [failure] = lostFailures;
   if (failure === undefined) return rests;

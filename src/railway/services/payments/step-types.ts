@@ -1,6 +1,6 @@
 /** The types that the steps of payments and of refunds share. */
 import type { Order } from '../../../client/index.js';
-import type { Booking } from '../../sales/booking/money.js';
+import type { LinkedOrders } from '../../sales/booking/money.js';
 import type { PaymentStore } from './payment-store.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
 
@@ -15,7 +15,7 @@ export interface ChangeGuard {
 
 /** A booking and one of its payments. The orders were read after the payment, if their comparison depends on that. */
 export interface BookingAndPayment {
-  readonly booking: Booking;
+  readonly booking: LinkedOrders;
   readonly payment: ProviderPayment;
 }
 
@@ -23,9 +23,9 @@ export interface BookingAndPayment {
 export interface PaymentSteps {
   readonly store: PaymentStore;
   order(reference: string, buyer: string): Promise<Order>;
-  booking(reference: string, buyer: string): Promise<Booking>;
-  get(id: string, booking: Booking): Promise<ProviderPayment>;
-  confirmed(booking: Booking, payment: ProviderPayment): Promise<BookingAndPayment>;
-  update(booking: Booking, payment: ProviderPayment): Promise<Booking>;
+  booking(reference: string, buyer: string): Promise<LinkedOrders>;
+  get(id: string, booking: LinkedOrders): Promise<ProviderPayment>;
+  confirmed(booking: LinkedOrders, payment: ProviderPayment): Promise<BookingAndPayment>;
+  update(booking: LinkedOrders, payment: ProviderPayment): Promise<LinkedOrders>;
   providerOf(payment: string): PaymentProvider;
 }

@@ -7,7 +7,7 @@
 import type { RailkvClient, RunKey, RunSummary } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { isServed } from '../publish/plan-difference.js';
-import { nameOf } from '../publish/published-runs.js';
+import { describeRunKey } from '../publish/published-runs.js';
 import type { RunChange } from './run-changes.js';
 
 /** A process that keeps importing a feed applies a change only after the feed has contained it for this long without interruption. */
@@ -43,9 +43,9 @@ export async function countLosses(
   published: readonly RunSummary[],
   losing: readonly RunKey[],
 ): Promise<DayLosses> {
-  const lost = new Set(losing.map(nameOf));
+  const lost = new Set(losing.map(describeRunKey));
   await inParallel(published, READS_IN_FLIGHT, async (summary) => {
-    if (summary.cancelled || (await hasLostStop(tickets, summary))) lost.add(nameOf(summary.run));
+    if (summary.cancelled || (await hasLostStop(tickets, summary))) lost.add(describeRunKey(summary.run));
   });
   return { date, lost: lost.size, published: published.length };
 }

@@ -14,7 +14,7 @@ import {
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
 import { differenceOf, IMPORT_REASON, isAmendedByStaff } from '../publish/plan-difference.js';
-import { nameOf } from '../publish/published-runs.js';
+import { describeRunKey } from '../publish/published-runs.js';
 import { coverRuns, plannedDayOf } from '../publish/room-cover.js';
 import type { Tally } from '../publish/tally.js';
 
@@ -55,16 +55,16 @@ export async function previewChanges(
   nowMs: number,
 ): Promise<RunChanges> {
   const wanted = [...differing, ...cancelled.map((run) => ({ run, plan: undefined }))];
-  const unknown = new Set(withoutSource.map(nameOf));
+  const unknown = new Set(withoutSource.map(describeRunKey));
   return await collect(wanted, async ({ run, plan }) => {
     if (plan !== undefined) return await previewAmendment(client, run, plan, nowMs);
-    return unknown.has(nameOf(run)) ? HAS_NO_SOURCE : await previewCancellation(client, run);
+    return unknown.has(describeRunKey(run)) ? HAS_NO_SOURCE : await previewCancellation(client, run);
   });
 }
 
 async function previewCancellation({ tickets }: RailkvClient, run: RunKey): Promise<RunChange> {
   const effects = await tickets.previewCancelRun({ run, reason: IMPORT_REASON });
-  return { run, amendment: undefined, summary: 'cancelled', effects, key: nameOf(run) };
+  return { run, amendment: undefined, summary: 'cancelled', effects, key: describeRunKey(run) };
 }
 
 /** @returns the change, or why it cannot be made */
@@ -89,7 +89,7 @@ async function previewAmendment(
     day: plannedDayOf(plan),
     summary,
     effects,
-    key: `${nameOf(run)} ${planHash(plan)}`,
+    key: `${describeRunKey(run)} ${planHash(plan)}`,
   };
 }
 
@@ -138,4 +138,4 @@ const isRefusal = (error: unknown): error is RailkvError =>
   (error.reason === 'RUN_CHANGING' || (error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED'));
 
 const byDate = (a: { readonly run: RunKey }, b: { readonly run: RunKey }): number =>
-  compareText(a.run.date, b.run.date) || compareText(nameOf(a.run), nameOf(b.run));
+  compareText(a.run.date, b.run.date) || compareText(describeRunKey(a.run), describeRunKey(b.run));

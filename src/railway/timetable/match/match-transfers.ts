@@ -120,11 +120,11 @@ export function namesUnmatched(
   runs: readonly RunSummary[],
   unmatched: readonly RunSummary[],
 ): Replaced['hasDay'] {
-  const nameOf = ({ line, train }: TransferTrains): string => `${line}\n${train}`;
-  const byName = groupBy(unmatched, ({ run }) => [nameOf(run)]);
+  const trainKey = ({ line, train }: TransferTrains): string => `${line}\n${train}`;
+  const byName = groupBy(unmatched, ({ run }) => [trainKey(run)]);
   const byDay = groupBy(runs, ({ run }) => [dayNumber(run.date)]);
   const named = (trains: readonly TransferTrains[]): RunSummary[] =>
-    trains.flatMap((each) => byName.get(nameOf(each)) ?? []);
+    trains.flatMap((each) => byName.get(trainKey(each)) ?? []);
   return (day, { arriving, departing }) => {
     const arrives = ({ run }: RunSummary): boolean =>
       arriving.length === 0 ||

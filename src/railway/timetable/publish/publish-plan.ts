@@ -5,7 +5,7 @@ import { Published } from '../match/published.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';
 import { type PublishOptions, publishTimetable } from './publish.js';
-import { nameOf } from './published-runs.js';
+import { describeRunKey } from './published-runs.js';
 import type { Tally } from './tally.js';
 
 export interface PublishValues
@@ -43,14 +43,14 @@ export async function publishPlan(
     },
   });
   const unknown = new Set(
-    found.missing.flatMap(({ run, source }) => (source || values.adopts ? [] : nameOf(run))),
+    found.missing.flatMap(({ run, source }) => (source || values.adopts ? [] : describeRunKey(run))),
   );
   return {
     ...tally,
     shared: found.shared,
-    withoutSource: tally.cancelled.filter((run) => unknown.has(nameOf(run))),
+    withoutSource: tally.cancelled.filter((run) => unknown.has(describeRunKey(run))),
     ofOtherSources: found.ofOtherSources.flatMap(({ run, source, cancelled }) =>
-      cancelled ? [] : `${nameOf(run)} (${source})`,
+      cancelled ? [] : `${describeRunKey(run)} (${source})`,
     ),
   };
 }

@@ -14,7 +14,7 @@ import {
 import { applyChanges, type RunChange } from '../amend/run-changes.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import { GROUPS_PER_CALL, publicationId, publishTimetable } from './publish.js';
-import { nameOf } from './published-runs.js';
+import { describeRunKey } from './published-runs.js';
 import { refusedRuns } from './tally.js';
 
 const lineOf = (line: string) => ({ line, name: line, stations: [{ code: 'VNP', name: '北京南' }] });
@@ -34,7 +34,7 @@ function matched(
   plans: readonly RunPlan[],
   there: readonly RunSummary[] = [],
 ): MatchedFeed {
-  const runOf = (plan: RunPlan) => there.find(({ run }) => nameOf(run) === nameOf(plan.run));
+  const runOf = (plan: RunPlan) => there.find(({ run }) => describeRunKey(run) === describeRunKey(plan.run));
   return {
     timetable: { lines: lines.map(lineOf), dates: [] } as unknown as MatchedFeed['timetable'],
     runs: () =>

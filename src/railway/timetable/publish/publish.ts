@@ -29,7 +29,7 @@ import type { Retry } from '../match/published.js';
 import { publishedNumbers } from '../match/similarity.js';
 import { compareRun, type Verdict } from './plan-difference.js';
 import { PublishWindow, RUNS_IN_FLIGHT_MAX } from './publish-window.js';
-import { hasSameSchedule, nameOf } from './published-runs.js';
+import { describeRunKey, hasSameSchedule } from './published-runs.js';
 import { coverRuns, departuresOf } from './room-cover.js';
 import { servedUntilOf } from './served-until.js';
 import { countRefused, newTally, type Tally } from './tally.js';
@@ -181,7 +181,7 @@ class Publication {
       if (open || inventory.some(({ held, sold }) => [...held, ...sold].some((seats) => seats > 0)))
         this.#tally.cancelled.push(run);
     });
-    this.#tally.cancelled.sort((a, b) => compareText(nameOf(a), nameOf(b)));
+    this.#tally.cancelled.sort((a, b) => compareText(describeRunKey(a), describeRunKey(b)));
   }
 
   /** Publishes the new runs. @returns the published runs whose summaries do not show whether they match the timetable */
@@ -200,7 +200,7 @@ class Publication {
           number !== '' &&
           !publishedNumbers(there.run.train).some((each) => matchesTrain(number, each))
         )
-          this.#tally.renumbered.push(`${nameOf(there.run)} is ${number}`);
+          this.#tally.renumbered.push(`${describeRunKey(there.run)} is ${number}`);
         // A through train can be in the feeds of two railways. If the other railway has already published it, leave it unchanged.
         const verdict = isForeign && !there.cancelled ? 'same' : compareSummary(there, plan);
         if (verdict === undefined) unclear.push({ there, plan });
@@ -226,9 +226,9 @@ class Publication {
 
   #count({ there: { run }, plan }: Match, verdict: Verdict): void {
     if (verdict === 'same') this.#tally.alreadyThere += 1;
-    else if (verdict === 'overridden') this.#tally.overridden.push(nameOf(run));
+    else if (verdict === 'overridden') this.#tally.overridden.push(describeRunKey(run));
     else {
-      this.#tally.otherPlan.push(nameOf(run));
+      this.#tally.otherPlan.push(describeRunKey(run));
       this.#tally.differing.push({ run, plan });
     }
   }
@@ -251,12 +251,12 @@ class Publication {
       // first. In both cases the run was not published and the request id can never be used again, so retry with a new id.
       const spent = error.reason === 'ABANDONED' || error.reason === 'REQUEST_EXPIRED';
       if (spent && attempt < ATTEMPTS_MAX) await this.#publish(plan, attempt + 1);
-      else if (error.reason === 'RUN_EXISTS') this.#tally.otherPlan.push(nameOf(plan.run));
+      else if (error.reason === 'RUN_EXISTS') this.#tally.otherPlan.push(describeRunKey(plan.run));
       else if (error.reason === 'RUN_RETIRED') this.#tally.retired += 1;
       else if (isTransient(error)) {
         this.#tally.left += 1;
         this.#tally.leftBecause = error.message;
-      } else countRefused(this.#tally, error.reason, error.message, nameOf(plan.run));
+      } else countRefused(this.#tally, error.reason, error.message, describeRunKey(plan.run));
     }
   }
 

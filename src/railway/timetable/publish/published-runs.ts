@@ -12,6 +12,6 @@ export function hasSameSchedule(there: RunSummary, plan: RunPlan): boolean {
   );
 }
 
-export function nameOf({ line, train, date }: RunKey): string {
+export function describeRunKey({ line, train, date }: RunKey): string {
   return `${line} ${train} ${date}`;
 }

@@ -5,7 +5,7 @@ import { hasAddedRun, roomOfRun } from '../../../rules/orders/rooms.js';
 import { dateIn } from '../../../text/time-zones.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import type { Retry } from '../match/published.js';
-import { nameOf } from './published-runs.js';
+import { describeRunKey } from './published-runs.js';
 
 /** A run with the local date of its first departure. */
 interface Departure {
@@ -37,7 +37,7 @@ export async function coverRuns(
     if (room !== undefined && !rooms.some((each) => hasAddedRun(each, run)))
       missed.push({ room: room.id, run });
   }
-  missed.sort((a, b) => compareText(nameOf(a.run), nameOf(b.run)));
+  missed.sort((a, b) => compareText(describeRunKey(a.run), describeRunKey(b.run)));
   for (const [room, additions] of Map.groupBy(missed, (each) => each.room)) {
     const runs = additions.map(({ run }) => run);
     try {

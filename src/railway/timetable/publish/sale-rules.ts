@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import type { RunPlan, SaleTimes, Station } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import { addDays } from '../../../rules/dates.js';
+import { addDays, DAY_S } from '../../../rules/dates.js';
 import { encodingNamed } from '../../../text/encoding.js';
 import { readTable, TableError } from '../../../text/table.js';
 import { dateIn, localTimeMs } from '../../../text/time-zones.js';
@@ -32,7 +32,6 @@ export interface SaleSchedule {
 
 /** The UTC offset of every time zone is a multiple of this, so the local date cannot change within such a period. */
 const QUARTER_HOUR_MS = 900_000;
-const DAY_S = 86_400;
 
 /**
  * @param published Gives the published stations, by whose codes and names the table may name them. It is called only for a table.

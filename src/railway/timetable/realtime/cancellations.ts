@@ -6,13 +6,15 @@
  * A through train that is cancelled only in its middle is suspended too, because dropping stops cannot end the journeys across that
  * gap. Only a person cancels such a run, because its other passengers travel.
  */
+
 import type { RunDetail, RunKey, StopTime } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { beforeStartMs, expectedAt } from '../../../rules/trains/expected-times.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { isServed } from '../publish/plan-difference.js';
-import { nameOf, type RunState } from './run-states.js';
+import type { RunState } from './run-states.js';
 import type { RunChange, Tickets } from './run-updates.js';
 
 /** A suspended run is cancelled this long after its last expected arrival. */
@@ -63,7 +65,7 @@ function provenMs(run: RunDetail, reportedMs: number): number {
 
 export const cancellation = (tickets: Tickets, run: RunDetail): RunChange => ({
   change: 'cancelled',
-  make: () =>
+  send: () =>
     tickets.cancelRun({
       run: run.run,
       baseVersion: run.planVersion,
@@ -85,18 +87,19 @@ export class PendingCancellations {
   }
 
   has(run: RunKey): boolean {
-    return this.#pending.has(nameOf(run));
+    return this.#pending.has(runPath(run));
   }
 
   forget(run: RunKey): void {
-    this.#pending.delete(nameOf(run));
-    this.#seenMs.delete(nameOf(run));
+    this.#pending.delete(runPath(run));
+    this.#seenMs.delete(runPath(run));
   }
 
   /** Records the pending runs that a snapshot cancels. */
   observe(states: Iterable<RunState>, atMs: number): void {
     for (const { planned, cancelled, mayBeCancelled } of states)
-      if ((cancelled || mayBeCancelled) && this.has(planned.run)) this.#seenMs.set(nameOf(planned.run), atMs);
+      if ((cancelled || mayBeCancelled) && this.has(planned.run))
+        this.#seenMs.set(runPath(planned.run), atMs);
   }
 
   /** Reads the suspended runs of the feed's lines from the cluster, unless that was done recently. */
@@ -106,7 +109,7 @@ export class PendingCancellations {
       try {
         const listed = tickets.runs(line, { suspended: true, read: 'linearizable' });
         for await (const { run, suspensionLifted } of listed)
-          this.#pending.set(nameOf(run), { run, isLifted: suspensionLifted === true });
+          this.#pending.set(runPath(run), { run, isLifted: suspensionLifted === true });
       } catch (error) {
         if (!(error instanceof RailkvError && error.reason === 'LINE_NOT_FOUND')) throw error;
       }
@@ -135,11 +138,11 @@ export class PendingCancellations {
       run.stops.some(({ boarding }, at) => boarding !== 'none' && at <= indexOf(from)) &&
       run.stops.some(({ alighting }, at) => alighting !== 'none' && at >= indexOf(to));
     const reason = `${GAP_REASON}${from.name} to ${to.name}`;
-    const make = async (): Promise<void> => {
+    const send = async (): Promise<void> => {
       await tickets.suspendRun({ run: run.run, reason, sinceMs: run.dayStartMs + 1000 * from.departureS });
-      this.#pending.set(nameOf(run.run), { run: run.run });
+      this.#pending.set(runPath(run.run), { run: run.run });
     };
-    return isCrossed ? { change: 'suspended', make } : undefined;
+    return isCrossed ? { change: 'suspended', send } : undefined;
   }
 
   /**
@@ -156,7 +159,7 @@ export class PendingCancellations {
     // The suspension for a gap is never confirmed. It is replaced if the feed cancels the whole run.
     if (isForGap(run) && !suspends) return undefined;
     const suspension = isForGap(run) ? undefined : run.suspension;
-    const name = nameOf(key);
+    const name = runPath(key);
     if (suspension ?? suspensionLifted)
       this.#pending.set(name, { run: key, isLifted: suspension === undefined });
     else this.forget(key);
@@ -167,11 +170,11 @@ export class PendingCancellations {
         ? cancellation(tickets, run)
         : 'undecided';
     if (suspension !== undefined || !suspends) return undefined;
-    const make = async (): Promise<void> => {
+    const send = async (): Promise<void> => {
       if (isForGap(run)) await tickets.resumeRun(key);
       await tickets.suspendRun({ run: key, reason: SUSPENDED_REASON, sinceMs: effectiveMs(run) });
       this.#pending.set(name, { run: key });
     };
-    return { change: 'suspended', make };
+    return { change: 'suspended', send };
   }
 }

@@ -1,12 +1,14 @@
 /** Tests the path from an encoded realtime feed to the calls that the cluster gets, on a virtual clock. */
+
 import { Readable } from 'node:stream';
 import bindings, { type transit_realtime as rt } from 'gtfs-realtime-bindings';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Amended, RunDetail, RunKey, RunSummary } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { planOf, stopTimes } from '../testing/feeds.js';
 import { RealtimeFollower, type RealtimeRound } from './realtime-follower.js';
-import { nameOf, TripIndex } from './run-states.js';
+import { TripIndex } from './run-states.js';
 import type { Tickets } from './run-updates.js';
 import { decodeFeed } from './trip-updates.js';
 
@@ -59,7 +61,7 @@ class Railway {
   /** When the latest amendment or cancellation took effect. */
   sinceMs: number | undefined;
   readonly runs = new Map(
-    [...index.timetable.runs()].map((plan) => [nameOf(plan.run), { ...plan, planVersion: 1 } as RunDetail]),
+    [...index.timetable.runs()].map((plan) => [runPath(plan.run), { ...plan, planVersion: 1 } as RunDetail]),
   );
   follower: RealtimeFollower;
 
@@ -76,13 +78,13 @@ class Railway {
 
   #change(run: RunKey, change: Partial<Record<keyof RunDetail, unknown>>): Promise<Amended> {
     this.writes += 1;
-    this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run))!, ...change } as RunDetail);
+    this.runs.set(runPath(run), { ...this.runs.get(runPath(run))!, ...change } as RunDetail);
     return Promise.resolve({ planVersion: 2 });
   }
 
   readonly tickets: Tickets = {
     run: (run) => {
-      const found = this.runs.get(nameOf(run));
+      const found = this.runs.get(runPath(run));
       return found ? Promise.resolve(found) : Promise.reject(new RailkvError('RUN_NOT_FOUND', 'no such run'));
     },
     runs: (_, options) =>
@@ -397,7 +399,7 @@ describe('a cancellation', () => {
 
   it('does nothing once a person has lifted it', async () => {
     const railway = new Railway();
-    railway.runs.set(nameOf(railway.first.run), { ...railway.first, suspensionLifted: true });
+    railway.runs.set(runPath(railway.first.run), { ...railway.first, suspensionLifted: true });
     railway.nowMs = CONFIRMED_MS;
     await railway.repeat(40, [cancelled(0)]);
     expect(railway.writes).toBe(0);

@@ -3,17 +3,19 @@
  * skipped stop refunds passengers, so it is applied only after a waiting time, and a cancellation has two stages (cancellations.ts).
  * Both are subject to the limit on cancelled runs per day that applies to timetable imports (amend/cancellation-limit.ts).
  */
+
 import type { RunKey, RunSummary } from '../../../client/index.js';
 import type { Clock } from '../../../env/env.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { progressAt } from '../../../rules/trains/expected-times.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { formatElapsed } from '../../../text/format.js';
 import { countLosses, type DayLosses, exceedsLimit } from '../amend/cancellation-limit.js';
 import { TimetableError } from '../finding.js';
 import { cancellation, isSuspendedByPerson, PendingCancellations } from './cancellations.js';
 import { DisruptionAges, type DueDisruptions, disruptionsOf } from './disruption-ages.js';
-import { nameOf, type RunState, type TripIndex } from './run-states.js';
+import type { RunState, TripIndex } from './run-states.js';
 import { droppingStops, type RunChange, type Tickets, updateDelays } from './run-updates.js';
 import type { FeedSnapshot } from './trip-updates.js';
 
@@ -116,10 +118,10 @@ export class RealtimeFollower {
       });
     });
     // A run that could not be resumed is left out, because the feed's last word on it is not CANCELED.
-    const awaited = this.#pending.runs.filter((run) => states.get(nameOf(run))?.cancelled !== false);
+    const awaited = this.#pending.runs.filter((run) => states.get(runPath(run))?.cancelled !== false);
     const listed = [...states.values()].filter((state) => disruptionsOf(state).length > 0 || state.gap);
     const disrupted = new Map(
-      [...awaited, ...listed.map(({ planned }) => planned.run)].map((run) => [nameOf(run), run]),
+      [...awaited, ...listed.map(({ planned }) => planned.run)].map((run) => [runPath(run), run]),
     );
     for (const date of new Set([...disrupted.values()].map((run) => run.date))) {
       const runs = [...disrupted.values()].filter((run) => run.date === date);
@@ -194,7 +196,7 @@ export class RealtimeFollower {
     }
     await inParallel(changes, CONCURRENCY, (prepared) =>
       this.#onRun(prepared.run, round, async () => {
-        await prepared.make();
+        await prepared.send();
         round.applied.push({ run: prepared.run, change: prepared.change });
       }),
     );
@@ -207,7 +209,7 @@ export class RealtimeFollower {
     tickets: Tickets,
     round: RealtimeRound,
   ): Promise<RunChange | undefined> {
-    const [state, due] = [day.states.get(nameOf(key)), day.due.get(nameOf(key))];
+    const [state, due] = [day.states.get(runPath(key)), day.due.get(runPath(key))];
     const suspends = this.amends && !this.cancelsEarly && state?.cancelled === true;
     if (
       due === undefined &&

@@ -2,9 +2,11 @@
  * Maps trip updates to runs and stop indexes through the static feed, because the cluster knows no trip_id and no stop_sequence. An update
  * that does not identify exactly one run or stop is left out, because a wrong guess could cancel the wrong tickets.
  */
+
 import { isDeepStrictEqual } from 'node:util';
-import type { RunKey } from '../../../client/index.js';
+import { DAY_S } from '../../../rules/dates.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
+import { runPath } from '../../../rules/trains/run-path.js';
 import { groupBy } from '../group-by.js';
 import { NEAR_S } from '../match/similarity.js';
 import { gtfsTime } from '../service-day.js';
@@ -44,9 +46,6 @@ export interface RunState {
 const UNDATED_MARGIN_MS = 6 * 3_600_000;
 /** A cancellation without a start_date has a shorter margin after the arrival, because it may be meant for the next day's train. */
 const UNDATED_CANCELLED_MS = 3_600_000;
-const DAY_S = 86_400;
-
-export const nameOf = ({ line, train, date }: RunKey): string => `${line}/${train}/${date}`;
 
 export class TripIndex {
   readonly #byId = new Map<string, PlannedTrip[]>();
@@ -61,7 +60,7 @@ export class TripIndex {
       this.#byId.getOrInsert(trip.id, []).push(trip);
     }
     this.#parts = groupBy([...this.#byId.values()].flat(), ({ planned, part }) =>
-      part ? [nameOf(planned.run)] : [],
+      part ? [runPath(planned.run)] : [],
     );
   }
 
@@ -76,7 +75,7 @@ export class TripIndex {
     for (const trip of byTrip.keys()) {
       const state = trip && stateOf(trip);
       if (trip === undefined || state === undefined) continue;
-      const name = nameOf(trip.planned.run);
+      const name = runPath(trip.planned.run);
       const parts = this.#parts.get(name)?.map((each) => {
         const first = each.part?.first ?? 0;
         return { first, last: first + each.sequences.length - 1, state: stateOf(each) };

@@ -16,7 +16,7 @@ export type Tickets = Pick<
 /** A change that is prepared, and is made only if its date is within the limit on cancelled runs. */
 export interface RunChange {
   readonly change: 'cancelled' | 'stops dropped' | 'suspended';
-  make(): Promise<unknown>;
+  send(): Promise<unknown>;
 }
 
 /** The reason that passengers are given. */
@@ -133,5 +133,5 @@ export function droppingStops(
   const dueMs = run.stops.filter(isNewlySkipped).map(({ arrivalS }) => run.dayStartMs + 1_000 * arrivalS);
   const sinceMs = Math.min(...dueMs) - 1;
   const amendment = { run: run.run, baseVersion: run.planVersion, reason: SKIPPED_REASON, stops, sinceMs };
-  return { change: 'stops dropped', make: () => tickets.amend(amendment) };
+  return { change: 'stops dropped', send: () => tickets.amend(amendment) };
 }

@@ -131,7 +131,7 @@ const field = (name: string, type: Html, isRequired: boolean, description: Html)
     !isRequired && html` <span class="note">optional</span>`
   }</dt><dd>${description}</dd></div>`;
 
-const nameOf = ({ $ref }: JsonSchema): string | undefined => $ref?.split('/').at(-1);
+const schemaName = ({ $ref }: JsonSchema): string | undefined => $ref?.split('/').at(-1);
 const itemsOf = ({ items }: JsonSchema): JsonSchema | undefined => items as JsonSchema | undefined;
 const propertiesOf = ({ properties = {} }: JsonSchema): [string, JsonSchema][] =>
   Object.entries(properties as Record<string, JsonSchema>);
@@ -139,14 +139,14 @@ const propertiesOf = ({ properties = {} }: JsonSchema): [string, JsonSchema][] =
 function fieldList(schema: JsonSchema, schemas: Schemas): Html {
   return html`<dl>${propertiesOf(schema).map(([name, property]) => {
     const inner = itemsOf(property) ?? property;
-    const description = property.description ?? schemas[nameOf(property) ?? '']?.description;
+    const description = property.description ?? schemas[schemaName(property) ?? '']?.description;
     const details = html`${prose(description)}${inner.properties && fieldList(inner, schemas)}`;
     return field(name, typeOf(property), schema.required?.includes(name) ?? false, details);
   })}</dl>`;
 }
 
 function typeOf(schema: JsonSchema): Html {
-  const [name, items] = [nameOf(schema), itemsOf(schema)];
+  const [name, items] = [schemaName(schema), itemsOf(schema)];
   if (name !== undefined) return html`<a href="#${name}">${name}</a>`;
   if (items !== undefined) return html`array of ${typeOf(items)}`;
   const choices =
@@ -169,7 +169,7 @@ const TYPICAL_FIELDS = [
 
 /** Builds an example from the examples of the fields. It omits the rarer optional fields, unless the object has no required one. */
 function exampleOf(schema: JsonSchema, schemas: Schemas): unknown {
-  const [name, items] = [nameOf(schema), itemsOf(schema)];
+  const [name, items] = [schemaName(schema), itemsOf(schema)];
   if (schema.examples !== undefined) return schema.examples[0];
   if (name !== undefined) return exampleOf(schemas[name] ?? {}, schemas);
   if (items !== undefined) return [exampleOf(items, schemas)];

@@ -5,7 +5,7 @@ import { inParallel } from '../../../env/in-parallel.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { translationOf } from '../../../rules/stations/translations.js';
 import { BRIEFLY, firstStationOf } from '../../sales/railway-locale.js';
-import { LoadCache } from '../search/load-cache.js';
+import { LoadCache } from '../view/load-cache.js';
 
 /** The results are kept for long, because each takes a read of the line's group and only an import changes it. */
 const CACHE = { ttlMs: 300_000, bytesMax: 16 * 2 ** 20, bytesOf: () => 2_048 };

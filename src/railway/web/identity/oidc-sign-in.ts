@@ -282,13 +282,13 @@ export class OidcSignIn {
       cause === 'unverified' ? texts.otherAccount : texts.again,
     ];
     const signOut = [providerUrl, texts.signOutThere];
-    const back = [`${this.gateway.basePath}/${language}/`, texts.back];
+    const backLink = [`${this.gateway.basePath}/${language}/`, texts.back];
     const isNoFailure = cause === 'signedIn' || cause === 'signedOut';
     const links = isNoFailure
-      ? [signOut, back, again]
+      ? [signOut, backLink, again]
       : cause === 'stale'
-        ? [signOut, again, back]
-        : [again, signOut, back];
+        ? [signOut, again, backLink]
+        : [again, signOut, backLink];
     const buttons = links
       .filter(([href]) => href !== undefined)
       .map(([href, text], at) => html`<a class="button ${at > 0 && 'secondary'}" href="${href}">${text}</a>`);

@@ -19,11 +19,11 @@ import { type Place, placeOf } from '../../sales/search/places.js';
 import { explainNoConnections, type OtherDates } from '../../sales/search/search.js';
 import type { KnownStations } from '../../sales/texts/names.js';
 import type { Gateway } from '../gateway.js';
-import { ConnectionSearch } from '../search/connection-search.js';
-import { DirectReads } from '../search/direct-reads.js';
-import type { CacheCounters } from '../search/load-cache.js';
-import { type Found, findOffer, findTrains, seatsLeft } from '../search/train-search.js';
-import type { SearchView, ViewStatus } from '../search/view.js';
+import { ConnectionSearch } from '../view/connection-search.js';
+import { DirectReads } from '../view/direct-reads.js';
+import type { CacheCounters } from '../view/load-cache.js';
+import { type Found, findOffer, findTrains, seatsLeft } from '../view/train-search.js';
+import type { SearchView, ViewStatus } from '../view/view.js';
 import type {
   ItineraryList,
   ItineraryQuery,

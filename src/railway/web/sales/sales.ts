@@ -36,7 +36,7 @@ import { refundOnce } from '../../sales/refund.js';
 import type { Language } from '../../sales/texts/language.js';
 import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import type { Buyer, Gateway } from '../gateway.js';
-import { LoadCache } from '../search/load-cache.js';
+import { LoadCache } from '../view/load-cache.js';
 import type { Catalogue } from './catalogue.js';
 import { GatewayGates, type NewOrder } from './order-gates.js';
 import type {

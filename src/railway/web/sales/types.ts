@@ -12,7 +12,7 @@ export type {
   PricedOffer,
   SaleState,
 } from '../../sales/search/search.js';
-export type { JourneyStop, OfferDetail } from '../search/offer-detail.js';
+export type { JourneyStop, OfferDetail } from '../view/offer-detail.js';
 
 export interface StationMatches {
   /** True if the text is the code or a name of the first station. */

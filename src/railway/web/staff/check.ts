@@ -134,11 +134,11 @@ async function check(page: Page, railkv: RailkvClient, train: Train, signed: Sig
   return verdict('reject', texts.refunded, order.withdrawn && texts.withdrawn(order.withdrawn), facts);
 }
 
-function ticketFacts(page: Page, { nameOf }: Train, order: ListedOrder, ticket: Ticket): Html {
+function ticketFacts(page: Page, { stationName }: Train, order: ListedOrder, ticket: Ticket): Html {
   const { texts, format } = page;
   const isSold = ticket.state === 'sold';
   return html`<dl class="facts large">${fact(texts.coach, ticket.coach)}${fact(texts.seat, ticket.seat)}${fact(texts.passenger, format.passenger(ticket.passengerId))}</dl>
-<p><b>${texts.journey(nameOf(order.from), nameOf(order.to))}</b><br>${format.seatClass(order.class)} · ${format.fareKind(ticket.kind)} · <a href="${orderLink(page, order)}">${bookingCode(order.orderId)}</a></p>
+<p><b>${texts.journey(stationName(order.from), stationName(order.to))}</b><br>${format.seatClass(order.class)} · ${format.fareKind(ticket.kind)} · <a href="${orderLink(page, order)}">${bookingCode(order.orderId)}</a></p>
 ${isSold && ticket.kind !== undefined && notice('warn', texts.askForProof(format.fareKind(ticket.kind)))}
-${isSold && hasArrived(order, page.nowMs) && notice('warn', texts.pastDestination(nameOf(order.to)))}`;
+${isSold && hasArrived(order, page.nowMs) && notice('warn', texts.pastDestination(stationName(order.to)))}`;
 }

@@ -73,7 +73,7 @@ function stopTable(page: Page, train: Train): Html {
     };
     const isLast = at === train.stops.length - 1;
     const isSkipped = !train.cancelled && stop.boarding === 'none' && stop.alighting === 'none';
-    return html`<tr><th scope="row">${train.nameOf(stop)}${isSkipped && html` <span class="hint">${texts.noStop}</span>`}${!isLast && loadMeter(page, train, at)}</th>
+    return html`<tr><th scope="row">${train.stationName(stop)}${isSkipped && html` <span class="hint">${texts.noStop}</span>`}${!isLast && loadMeter(page, train, at)}</th>
 <td>${at > 0 && time('arrivalS')}</td><td>${!isLast && time('departureS')}</td></tr>`;
   });
   return html`<div class="card list"><table><thead><tr><th>${texts.station}</th><th>${texts.arrives}</th><th>${texts.departs}</th></tr></thead><tbody>${rows}</tbody></table></div>`;
@@ -81,7 +81,7 @@ function stopTable(page: Page, train: Train): Html {
 
 function delayForm(page: Page, train: Train, error: string | undefined): Html {
   const { texts } = page;
-  const stops = train.stops.map((stop, at) => [String(at), train.nameOf(stop)] as const);
+  const stops = train.stops.map((stop, at) => [String(at), train.stationName(stop)] as const);
   return html`<form class="card stack" method="post" action="${page.link('/trains/run', { ...train.run })}"><h2>${texts.reportDelay}</h2>
 ${field({ id: 'minutes', name: 'minutes', label: texts.minutesLate, value: page.posted('minutes') ?? '', error, attributes: html`type="number" min="0" max="${DELAY_MINUTES_MAX}" required` })}
 ${select({ id: 'stop', name: 'stop', label: texts.appliesFrom, value: page.posted('stop') ?? '', options: [['', texts.presentPosition], ...stops] })}
@@ -157,7 +157,7 @@ function endings(page: Page, train: Train): { value: string; text: string; since
     ...[...reached.entries()].slice(1).map(([at, stop]) => {
       const sinceMs = expectedAt(train, at, 'arrivalS');
       const when = format.moment(stop.timezone || train.timezone || 'UTC', sinceMs);
-      return { value: String(at), text: texts.cameAsFarAs(train.nameOf(stop), when), sinceMs };
+      return { value: String(at), text: texts.cameAsFarAs(train.stationName(stop), when), sinceMs };
     }),
   ];
 }
@@ -194,7 +194,7 @@ export async function previewCancellation(
 ): Promise<Response> {
   const { texts, format } = page;
   const train = await readTrain(page, railkv);
-  const { run, cancelled, stops, nameOf, first, label } = train;
+  const { run, cancelled, stops, stationName, first, label } = train;
   if (cancelled) return page.redirect('/trains/run', { ...run });
   const cancellation = cancellationOf(page, train);
   const preview = await attempt(railkv.tickets.previewCancelRun(cancellation));
@@ -204,7 +204,7 @@ export async function previewCancellation(
   const arrived = preview.checked.passengers - preview.withdrawn.passengers;
   const title = texts.cancelQuestion(label, format.date(departureDayOf(first)));
   const content = html`<form class="card stack single" method="post">${hidden('version', preview.planVersion)}
-<h1>${title}</h1><p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}<br>${texts.firstDeparture(departureText(page, first))}<br>${texts.reason(cancellation.reason)}${ending && html`<br>${ending.text}`}</p>
+<h1>${title}</h1><p class="lead">${texts.journey(stationName(stops[0]!), stationName(stops.at(-1)!))}<br>${texts.firstDeparture(departureText(page, first))}<br>${texts.reason(cancellation.reason)}${ending && html`<br>${ending.text}`}</p>
 ${otherDayNotice(page, train)}${await otherRunNotice(page, train.run, train.first.fromTimezone, '/trains/run')}${failure && page.failure(failure)}${effectFacts(page, preview)}
 <p>${preview.notifies ? texts.buyersNotified : texts.buyersNotNotified} ${arrived > 0 && texts.arrivedKeepTickets(arrived)}</p>
 ${notice('warn', texts.cancellationIsFinal)}

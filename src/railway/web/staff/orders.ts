@@ -147,7 +147,7 @@ function passengerOf({ texts, format }: Page, order: ListedOrder, ticket: Ticket
 
 async function orderList(page: Page, title: string, orders: readonly ListedOrder[]): Promise<Html> {
   const { texts, format } = page;
-  const nameOf = await page.timetable.names(
+  const stationName = await page.timetable.names(
     orders.flatMap(({ from, to }) => [from, to]),
     page.language,
   );
@@ -155,7 +155,7 @@ async function orderList(page: Page, title: string, orders: readonly ListedOrder
     (
       order,
     ) => html`<li><a class="order ${order.trainName && 'named'}" href="${orderLink(page, order)}">${trainKey(order)} <b>${format.moment(order.from.timezone ?? 'UTC', order.departureMs)}</b>
-${stateBadge(page, order)} <span class="way">${texts.journey(nameOf(order.from), nameOf(order.to))}<br>${order.tickets.map((ticket) => passengerOf(page, order, ticket)).join(', ')}</span></a></li>`,
+${stateBadge(page, order)} <span class="way">${texts.journey(stationName(order.from), stationName(order.to))}<br>${order.tickets.map((ticket) => passengerOf(page, order, ticket)).join(', ')}</span></a></li>`,
   );
   return html`<h2>${title}</h2><ul class="card list">${rows}</ul>`;
 }

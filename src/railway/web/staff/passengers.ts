@@ -44,7 +44,7 @@ export async function showPassengers(page: Page, railkv: RailkvClient): Promise<
 
 function row(
   page: Page,
-  { nameOf }: Train,
+  { stationName }: Train,
   { order, seat, passengerId, kind, state, checked }: Seated,
 ): Html {
   const { texts, format } = page;
@@ -54,5 +54,5 @@ function row(
       ? stateBadge(page, order)
       : badge('plain', texts.notChecked);
   return html`<li><a href="${orderLink(page, order)}"><b class="key">${seat}</b> <b>${format.passenger(passengerId)}${kind && ` · ${format.fareKind(kind)}`}</b>
-${status} <span class="way">${texts.journey(nameOf(order.from), nameOf(order.to))}</span></a></li>`;
+${status} <span class="way">${texts.journey(stationName(order.from), stationName(order.to))}</span></a></li>`;
 }

@@ -74,10 +74,10 @@ export async function refund(page: Page, railkv: RailkvClient): Promise<Response
   if (passengers.length === 0) return backToOrder(page, order, 'none');
   if (chosenOf(page, order.tickets).some((ticket) => isChanged(order, ticket)))
     return backToOrder(page, order, 'changed');
-  const back = page.posted('back') ?? '';
+  const quotedAmount = page.posted('back') ?? '';
   const send = (): Promise<PlacedOrder> =>
-    /^\d{1,15}$/.test(back)
-      ? railkv.orders.refund(reference, { back: Number(back) }, { buyer, passengers })
+    /^\d{1,15}$/.test(quotedAmount)
+      ? railkv.orders.refund(reference, { back: Number(quotedAmount) }, { buyer, passengers })
       : railkv.orders.refundInFull(reference, page.posted('reason') ?? '', { buyer, passengers });
   const result = await attempt(
     refundOnce(passengers, send, async () => ({ order: await readOrder(page, railkv) })),

@@ -9,8 +9,8 @@ import type { Language } from '../../sales/texts/language.js';
 import { LineNames } from '../console/line-names.js';
 import { type FoundRuns, findRuns, type RunQuery } from '../console/run-search.js';
 import type { Gateway } from '../gateway.js';
-import { LoadCache } from '../search/load-cache.js';
 import { optional } from '../shop/view.js';
+import { LoadCache } from '../view/load-cache.js';
 
 const CACHE = { ttlMs: 10_000, bytesMax: 16 * 2 ** 20 };
 const ITEM_BYTES = 512;

@@ -24,7 +24,7 @@ import { attempt, type Page, type TrainReader } from './page.js';
 import type { NameOf } from './timetable.js';
 
 export interface Train extends RunDetail {
-  readonly nameOf: NameOf;
+  readonly stationName: NameOf;
   readonly first: FirstDeparture;
   /** The display name with the id. */
   readonly label: string;
@@ -37,8 +37,8 @@ export async function readTrain(page: Page, { tickets }: TrainReader): Promise<T
     throw new RailkvError('RUN_NOT_FOUND', 'the address names no run');
   const detail = await tickets.run(run, { read: 'linearizable' });
   const first = firstDepartureOf(detail);
-  const nameOf = await page.timetable.names(detail.stops, page.language);
-  return { ...detail, nameOf, first, label: shownTrainLabel(first) };
+  const stationName = await page.timetable.names(detail.stops, page.language);
+  return { ...detail, stationName, first, label: shownTrainLabel(first) };
 }
 
 export const departureText = (
@@ -89,11 +89,11 @@ export const trainKey = (train: NamedTrain): Html =>
 
 export function trainHeading(page: Page, train: Train): Html {
   const { texts } = page;
-  const { run, stops, nameOf, first, label } = train;
+  const { run, stops, stationName, first, label } = train;
   const tab = (path: string, text: string): Html =>
     html`<a href="${page.link(path, { ...run })}" ${page.here.startsWith(path) && CURRENT}>${text}</a>`;
   return html`<div><div class="row"><h1>${label}</h1><b>${departureText(page, first)}</b>${statusBadge(page, train)}</div>
-<p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}</p></div>
+<p class="lead">${texts.journey(stationName(stops[0]!), stationName(stops.at(-1)!))}</p></div>
 ${page.may('list') && html`<nav class="tabs" aria-label="${texts.train}">${tab('/trains/check', texts.checkTickets)}${tab('/trains/passengers', texts.passengers)}${tab('/trains/run', texts.stops)}</nav>`}`;
 }
 

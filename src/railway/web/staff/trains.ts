@@ -36,13 +36,13 @@ export async function showTrains(page: Page, { tickets }: TrainReader): Promise<
     shown.map(({ run }) => run),
     { read: 'session' },
   );
-  const nameOf = await timetable.names(
+  const stationName = await timetable.names(
     details.flatMap((each) => (each ? [each.stops[0]!, each.stops.at(-1)!] : [])),
     page.language,
   );
   const turn = (to: number, text: string): Html =>
     html`<a class="button" href="${page.link('/trains', { ...query, from: String(to) })}">${text}</a>`;
-  const list = html`<ul class="card list">${shown.map((summary, at) => trainRow(page, date, summary, details[at], nameOf))}</ul>
+  const list = html`<ul class="card list">${shown.map((summary, at) => trainRow(page, date, summary, details[at], stationName))}</ul>
 <div class="row"><p class="hint">${texts.trainRange(from + 1, from + shown.length, runs.length)}</p>${from > 0 && turn(from - PAGE_SIZE, texts.previous)}${from + PAGE_SIZE < runs.length && turn(from + PAGE_SIZE, texts.next)}</div>`;
   return page.render(
     texts.trains,
@@ -79,14 +79,14 @@ function trainRow(
   date: string,
   summary: RunSummary,
   detail: RunDetail | undefined,
-  nameOf: NameOf,
+  stationName: NameOf,
 ): Html {
   const { texts, format } = page;
   const { run, departureMs, arrivalMs, fromTimezone = 'UTC', toTimezone = 'UTC' } = summary;
   const time = (zone: string, ms: number): string =>
     dateIn(zone, ms) === date ? timeIn(zone, ms) : format.moment(zone, ms);
   const route = detail
-    ? texts.journey(nameOf(detail.stops[0]!), nameOf(detail.stops.at(-1)!))
+    ? texts.journey(stationName(detail.stops[0]!), stationName(detail.stops.at(-1)!))
     : texts.journey(summary.fromName, summary.toName);
   return html`<li><a class="train ${summary.trainName && 'named'}" href="${page.link(page.employee?.role === 'staff' ? '/trains/check' : '/trains/run', { ...run })}">
 ${trainKey(summary)} <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}</b>

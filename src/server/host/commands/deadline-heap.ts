@@ -6,7 +6,7 @@
  * Ties are broken by key, so that the order is deterministic.
  */
 
-import { Heap } from '../../../store/tickets/heap.js';
+import { Heap } from '../../../env/heap.js';
 
 interface Slot {
   readonly dueMs: number;

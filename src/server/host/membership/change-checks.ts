@@ -52,7 +52,7 @@ export function whyNotStored(view: LeaderView, { changes, added, ackQuorum }: De
       return {
         node,
         // The last statement of a node that does not respond is out of date, and `decide` counts such nodes.
-        condition: view.heard.has(node) ? view.conditionOf(node) : undefined,
+        condition: view.reachable.has(node) ? view.conditionOf(node) : undefined,
         ignoresSpace: voter === leader || isPlacement(view.group),
       };
     });
@@ -98,11 +98,13 @@ export function decide(view: LeaderView, decision: Decision): Step {
   const majority = majorityOf(voters.size);
   const repairs = ackQuorum >= configuration.ackQuorum && isRepair(view, decision, nodeOf);
   const replaces = ackQuorum === configuration.ackQuorum && voters.size === configuration.voters.length;
-  const staying = [...voters].map(nodeOf).filter((node) => view.heard.has(node) || !view.leaving.has(node));
+  const staying = [...voters]
+    .map(nodeOf)
+    .filter((node) => view.reachable.has(node) || !view.leaving.has(node));
   const needed = repairs
     ? Math.min(ackQuorum, replaces ? Math.max(majority, staying.length) : ackQuorum)
     : Math.max(ackQuorum, majority);
-  const away = [...voters].map(nodeOf).filter((node) => !view.heard.has(node));
+  const away = [...voters].map(nodeOf).filter((node) => !view.reachable.has(node));
   if (voters.size - away.length < needed)
     return refuse(
       'NODE_AWAY',
@@ -124,7 +126,7 @@ export function decide(view: LeaderView, decision: Decision): Step {
 
 /** Whether a change of the voters adds only nodes that respond, and removes only replicas that do not work. */
 function isRepair(
-  { heard, damaged }: LeaderView,
+  { reachable, damaged }: LeaderView,
   { changes }: Decision,
   nodeOf: (replica: ReplicaId) => string,
 ): boolean {
@@ -132,7 +134,7 @@ function isRepair(
     changes.length > 0 &&
     changes.every(({ type, replica }) => {
       const node = nodeOf(replica);
-      return type === 'addVoter' ? heard.has(node) : !heard.has(node) || damaged.has(node);
+      return type === 'addVoter' ? reachable.has(node) : !reachable.has(node) || damaged.has(node);
     })
   );
 }
@@ -166,7 +168,7 @@ function enoughCaughtUp(
 /** @returns a readable reason why a replica is not caught up, or undefined if it is */
 export function lagOf(view: LeaderView, { replica, node }: Member): string | undefined {
   if (replica === view.leader) return undefined;
-  if (!view.heard.has(node)) return `${node} does not respond`;
+  if (!view.reachable.has(node)) return `${node} does not respond`;
   if (view.damaged.has(node)) return `the replica on ${node} is damaged`;
   const progress = view.progress.get(replica);
   if (progress === undefined || progress.match === 0) return `${node} is being sent a snapshot`;

@@ -33,7 +33,7 @@ export interface LeaderView {
    * The reachable nodes. Like the other sets of nodes, it lists only nodes that host a member or that the change
    * mentions.
    */
-  readonly heard: ReadonlySet<string>;
+  readonly reachable: ReadonlySet<string>;
   /** The nodes that report their replica of this group as corrupt. */
   readonly damaged: ReadonlySet<string>;
   /** `unknown` has the nodes that the cluster has no record of. `removed` has the nodes that were removed from the cluster. */
@@ -138,7 +138,7 @@ export function leaderView(own: RankingNode, replica: HostedReplica, change: Gro
       ] as const,
   );
   const nodes = [...new Set([...meta.members.map(({ node }) => node), ...namedNodes(change)])];
-  const heard = nodes.filter((node) => liveness.isReachable(node));
+  const reachable = nodes.filter((node) => liveness.isReachable(node));
   const inState = (state: string | undefined): Set<string> =>
     new Set(nodes.filter((node) => view.node(node)?.state === state));
   return {
@@ -149,8 +149,8 @@ export function leaderView(own: RankingNode, replica: HostedReplica, change: Gro
     members: meta.members,
     lastIndex: raft.lastIndex,
     progress: new Map(progress),
-    heard: new Set(heard),
-    damaged: new Set(heard.filter((node) => !liveness.responds(node, group))),
+    reachable: new Set(reachable),
+    damaged: new Set(reachable.filter((node) => !liveness.responds(node, group))),
     unknown: inState(undefined),
     removed: inState('removed'),
     leaving: inState('decommissioning'),

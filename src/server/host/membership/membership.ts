@@ -146,10 +146,10 @@ export class Membership {
    */
   changed(replica: HostedReplica, gone: readonly Member[]): void {
     if (gone.length === 0 || !replica.isLeader) return;
-    const tell = (): void => {
+    const notify = (): void => {
       for (const { node, replica: id } of gone) this.notifyRemoved(replica, id, node);
     };
-    replica.propose(NOTHING, { answered: tell, unknown() {}, expire() {} });
+    replica.propose(NOTHING, { answered: notify, unknown() {}, expire() {} });
   }
 
   notifyRemoved(replica: HostedReplica, id: ReplicaId, node: string): void {

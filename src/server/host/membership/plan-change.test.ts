@@ -50,7 +50,7 @@ function viewOf(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
         { match: at === 0 ? LAST : match, ready, late },
       ]),
     ),
-    heard: new Set([...nodesThat(({ heard }) => heard !== false), ...others]),
+    reachable: new Set([...nodesThat(({ heard }) => heard !== false), ...others]),
     damaged: new Set(nodesThat(({ damaged }) => damaged === true)),
     unknown: new Set(),
     removed: new Set(),

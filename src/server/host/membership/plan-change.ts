@@ -59,11 +59,11 @@ function nextStep(view: LeaderView, change: GroupChange): Step {
   }
 }
 
-function describeJoint({ configuration, members, heard }: LeaderView): string {
+function describeJoint({ configuration, members, reachable }: LeaderView): string {
   const { voters, ackQuorum } = configuration;
   const text = `the group is in a joint configuration until ${ackQuorum} of the new voters have the change on disk`;
   const away = members
-    .filter(({ replica, node }) => voters.includes(replica) && !heard.has(node))
+    .filter(({ replica, node }) => voters.includes(replica) && !reachable.has(node))
     .map(({ node }) => node);
   const [first] = away;
   if (first === undefined || voters.length - away.length >= ackQuorum) return text;

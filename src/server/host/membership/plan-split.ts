@@ -10,7 +10,7 @@ import { compareKeys, inRange } from '../../../proto/keys.js';
 import { dividesTag, tagOf } from '../../../proto/kv-txn.js';
 import { boundaryOf, describeKey } from '../../../rules/cluster/boundary.js';
 import type { KeyRange } from '../../../rules/cluster/range-map.js';
-import { isDate } from '../../../store/tickets/commands/field-rules.js';
+import { isDate } from '../../../store/tickets/commands/validation/field-rules.js';
 import type { Refused, Step } from './change-step.js';
 
 export interface SplitView {

@@ -13,7 +13,7 @@ import { isVoter, type LeaderView, memberOn, voterRanks } from './leader-view.js
 function bring(view: LeaderView, node: string): Step | Member {
   const member = memberOn(view, node);
   if (member === undefined) {
-    if (!view.heard.has(node))
+    if (!view.reachable.has(node))
       return refuse('NODE_AWAY', `node ${node} does not respond: start it first, or choose another`);
     const learner = { replica: view.nextReplica, node, learner: true };
     return {
@@ -24,7 +24,7 @@ function bring(view: LeaderView, node: string): Step | Member {
       doing: `${node} is being added as a learner`,
     };
   }
-  const fault = view.heard.has(node) && !isVoter(view, member) && promotionFault(view.conditionOf(node));
+  const fault = view.reachable.has(node) && !isVoter(view, member) && promotionFault(view.conditionOf(node));
   if (fault)
     return wait(`${node} is not promoted while it ${fault.phrase}: railkv status says how to fix that`);
   const lag = lagOf(view, member);
@@ -162,7 +162,7 @@ function handOver(view: LeaderView, leaving: Member): Step | undefined {
     (member) =>
       member !== leaving &&
       isVoter(view, member) &&
-      view.heard.has(member.node) &&
+      view.reachable.has(member.node) &&
       !view.damaged.has(member.node),
   );
   const [best] = others
@@ -189,7 +189,7 @@ export function transfer(view: LeaderView, node: string): Step {
         .join(', ')}`,
     );
   if (member.replica === view.leader) return { kind: 'done' };
-  if (!view.heard.has(node))
+  if (!view.reachable.has(node))
     return refuse('NODE_AWAY', `node ${node} does not respond: start it first, or choose another`);
   if (view.damaged.has(node))
     return refuse('NODE_AWAY', `the replica on node ${node} is damaged: choose another node`);

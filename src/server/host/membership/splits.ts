@@ -25,7 +25,7 @@ const CAMPAIGNS_MAX = 40;
 
 export class Splits {
   /** The number of splits since the process started. */
-  made = 0;
+  completed = 0;
 
   constructor(
     private readonly node: NodeView,
@@ -69,7 +69,7 @@ export class Splits {
       const request = prepareSplit(meta, this.node.config.nodeId, machine, order, applied);
       const { group } = request.child;
       const childMeta = await this.store.splitGroup(state, request);
-      this.made += 1;
+      this.completed += 1;
       const led = parent.isLeader;
       if (!parent.closed) parent.splitDone();
       env.log.info(

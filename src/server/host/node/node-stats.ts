@@ -74,7 +74,7 @@ export function nodeStats(core: StatsNode): NodeStats {
     queuedCommands,
     queuedBytes,
     proposals: core.host.proposed,
-    checkpoints: core.checkpoints.made,
+    checkpoints: core.checkpoints.completed,
     cacheBytes: core.cache.bytes,
     cacheLimitBytes: core.cache.bytesMax,
     cacheHits: core.cache.hits,

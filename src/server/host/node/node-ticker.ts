@@ -155,6 +155,7 @@ export class NodeTicker {
       },
     };
     if (!disk.full) store.reclaim(nowMs, guard);
-    else if (disk.mayCompact) store.reclaimAll(nowMs, store.log.submittedBytes + checkpoints.made, guard);
+    else if (disk.mayCompact)
+      store.reclaimAll(nowMs, store.log.submittedBytes + checkpoints.completed, guard);
   }
 }

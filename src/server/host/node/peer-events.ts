@@ -92,7 +92,7 @@ function takeFrame(
   const { heartbeat, messages, amIMember, removed } = frame;
   if (heartbeat && !oldCopies.takeHeartbeat(fromNode, incarnation, heartbeat)) return;
   const isKnown = liveness.incarnation(fromNode) > 0;
-  const event = liveness.heard(
+  const event = liveness.onFrame(
     fromNode,
     incarnation,
     heartbeat == null
@@ -111,7 +111,7 @@ function takeFrame(
   if (event === 'newIncarnation' && isKnown) replaceLeadersOn(host.replicas(), fromNode, liveness);
   if (event !== undefined) wakeGroupsOf(host.replicas(), fromNode);
   if (heartbeat) {
-    agent.heard(heartbeat.placementRevision, fromNode);
+    agent.onRevision(heartbeat.placementRevision, fromNode);
     if (heartbeat.leadsPlacement) agent.heardLeader(heartbeat.placementRevision, fromNode);
     for (const group of heartbeat.damagedGroups) wakeUnder(host.get(group), fromNode);
   }

@@ -181,7 +181,7 @@ export class GroupDispatcher {
       const owed = this.#next(this.#cursor);
       if (owed === undefined || owed.index > answerable) return 'nothing to do';
       this.#cursor = owed.number;
-      const given = this.#inFlight.get(nameOf(owed));
+      const given = this.#inFlight.get(orderKey(owed));
       if (given === undefined) {
         this.#dispatch(owed);
         return 'handled';
@@ -208,7 +208,7 @@ export class GroupDispatcher {
       }
       if (!this.consumers.hasRetryCredit(this.kind)) return 'no room';
       pass.at = owed.number;
-      if (owed.index <= answerable && !this.#inFlight.has(nameOf(owed))) this.#dispatch(owed);
+      if (owed.index <= answerable && !this.#inFlight.has(orderKey(owed))) this.#dispatch(owed);
     }
     return 'turn over';
   }
@@ -219,7 +219,7 @@ export class GroupDispatcher {
 
   /** @returns false if no eligible consumer has credit */
   #dispatch(owed: OwedOrder, tried?: Consumer): boolean {
-    const name = nameOf(owed);
+    const name = orderKey(owed);
     // Linked orders share a payment, whose refunds must not reach the provider concurrently.
     const subject = (this.kind === 'money' && usesLinks(owed.order) && owed.order.money?.payment) || name;
     const consumer = this.consumers.choose(this.kind, subject, tried);
@@ -298,4 +298,4 @@ export class GroupDispatcher {
   }
 }
 
-const nameOf = ({ run, key }: OwedOrder): string => `${run}\0${key}`;
+const orderKey = ({ run, key }: OwedOrder): string => `${run}\0${key}`;

@@ -58,11 +58,11 @@ export class OutboxDispatcher {
     this.#groups.delete(group);
     if (replica?.isLeader !== true) return [];
     const { clock } = this.node.env;
-    const made = KINDS.map(
+    const created = KINDS.map(
       (kind) => new GroupDispatcher(kind, replica, this.consumers, clock, (each) => this.#schedule(each)),
     );
-    this.#groups.set(group, made);
-    return made;
+    this.#groups.set(group, created);
+    return created;
   }
 
   #forget(handOut: GroupDispatcher): void {

@@ -193,11 +193,12 @@ export class OldCopies {
   }
 
   /** Of two copies, the one that has worked counts. If neither has, each node keeps the one that it knows. */
-  #learn(node: string, heard: BootRecord): void {
+  #learn(node: string, announced: BootRecord): void {
     const known = this.#records.of(node);
-    if (known === undefined) this.#records.record(node, shortened(heard));
-    else if (forkOf(known, heard) === undefined) this.#records.record(node, advance(known, shortened(heard)));
-    else if (hasOwnWork(heard, known)) this.#supersede(node, heard);
+    if (known === undefined) this.#records.record(node, shortened(announced));
+    else if (forkOf(known, announced) === undefined)
+      this.#records.record(node, advance(known, shortened(announced)));
+    else if (hasOwnWork(announced, known)) this.#supersede(node, announced);
   }
 
   #supersede(node: string, record: BootRecord): void {
@@ -246,8 +247,8 @@ export class OldCopies {
     this.#checkEcho(peer, heartbeat.heardLife, heartbeat.heardBatch);
     const known = this.#records.of(peer);
     if (known?.incarnation === incarnation) {
-      const heard = { ...known, batch: heartbeat.batch, joined: heartbeat.joined };
-      this.#records.record(peer, advance(known, heard));
+      const announced = { ...known, batch: heartbeat.batch, joined: heartbeat.joined };
+      this.#records.record(peer, advance(known, announced));
     }
     // This node and the sender already share their logs, so staying apart after the next handshake would protect nothing.
     for (const wire of heartbeat.refused) {

@@ -122,7 +122,7 @@ export class PeerLiveness {
   }
 
   /** Records that a frame arrived from a peer. @returns whether the peer has restarted or has become reachable again */
-  heard(nodeId: string, incarnation: number, heartbeat?: Heartbeat): PeerEvent {
+  onFrame(nodeId: string, incarnation: number, heartbeat?: Heartbeat): PeerEvent {
     const nowMs = this.clock.monotonicMs();
     const peer = this.#peer(nodeId);
     if (incarnation < peer.incarnation) return undefined;

@@ -106,10 +106,10 @@ export class PeerVersions {
     let level = this.config.versions.level;
     for (const { node, state } of view.nodes()) {
       if (state === 'removed') continue;
-      const said = this.of(node);
-      if (said === undefined || !liveness.isReachable(node)) return undefined;
-      level = Math.min(level, said.level);
-      nodes.push({ nodeId: node, ...said });
+      const announced = this.of(node);
+      if (announced === undefined || !liveness.isReachable(node)) return undefined;
+      level = Math.min(level, announced.level);
+      nodes.push({ nodeId: node, ...announced });
     }
     return level > view.level ? { raiseLevel: { level, nodes } } : undefined;
   }

@@ -128,7 +128,7 @@ export class PlacementAgent {
    * Pulls the state of group 0 if a peer's heartbeat shows a newer revision. That peer is asked first, because our outdated state
    * may list the wrong nodes as hosts of group 0, and those nodes may know no more than we do.
    */
-  heard(revision: number, fromNode: string): void {
+  onRevision(revision: number, fromNode: string): void {
     if (revision > this.node.view.revision && this.asks) this.#pull(0, fromNode);
   }
 
@@ -225,10 +225,10 @@ export class PlacementAgent {
   async #create(placed: PlacedGroup, meta: GroupSeed): Promise<void> {
     const { env, config, registry } = this.node;
     try {
-      const made = await this.store.createGroup(meta);
+      const created = await this.store.createGroup(meta);
       if (this.#stopped) return;
-      if (made.kind !== 'created') {
-        this.#notCreated(placed, made);
+      if (created.kind !== 'created') {
+        this.#notCreated(placed, created);
         return;
       }
     } catch (error) {

@@ -15,26 +15,26 @@ describe('how fresh a replica is', () => {
 
   it('follows a leader message whose commit index is applied', () => {
     const fresh = new Freshness();
-    fresh.heard(heartbeat(7), at(7), 1_000);
+    fresh.onMessage(heartbeat(7), at(7), 1_000);
     expect(fresh.freshMs).toBe(1_000);
   });
 
   it('does not follow a late duplicate with an older commit index', () => {
     const fresh = new Freshness();
-    fresh.heard(append(7), at(7), 1_000);
-    fresh.heard(append(5), at(7), 2_000);
+    fresh.onMessage(append(7), at(7), 1_000);
+    fresh.onMessage(append(5), at(7), 2_000);
     expect(fresh.freshMs).toBe(1_000);
   });
 
   it('does not follow a late message that is older than the snapshot from which the replica started', () => {
     const fresh = new Freshness();
-    fresh.heard(append(5), at(7), 2_000);
+    fresh.onMessage(append(5), at(7), 2_000);
     expect(fresh.freshMs).toBe(Number.NEGATIVE_INFINITY);
   });
 
   it('is the time of the leader message, not the time of applying', () => {
     const fresh = new Freshness();
-    fresh.heard(append(7), at(5), 1_000);
+    fresh.onMessage(append(7), at(5), 1_000);
     fresh.applied(at(6));
     expect(fresh.freshMs).toBe(Number.NEGATIVE_INFINITY);
     fresh.applied(at(7));
@@ -44,7 +44,7 @@ describe('how fresh a replica is', () => {
   it('advances even if the replica always lags a little', () => {
     const fresh = new Freshness();
     for (let index = 2; index < 100; index += 1) {
-      fresh.heard(append(index), at(index - 2), 100 * index);
+      fresh.onMessage(append(index), at(index - 2), 100 * index);
       fresh.applied(at(index - 1));
     }
     expect(9_900 - fresh.freshMs).toBeLessThanOrEqual(300);
@@ -52,7 +52,7 @@ describe('how fresh a replica is', () => {
 
   it('ignores a new leader until an entry of its term is applied', () => {
     const fresh = new Freshness();
-    fresh.heard({ ...append(7), term: 2 }, at(7), 1_000);
+    fresh.onMessage({ ...append(7), term: 2 }, at(7), 1_000);
     fresh.applied(at(8));
     expect(fresh.freshMs).toBe(Number.NEGATIVE_INFINITY);
     fresh.applied(at(9, 2));

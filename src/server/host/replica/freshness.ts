@@ -35,7 +35,7 @@ export class Freshness {
   }
 
   /** Records a message from the current leader. @param sentMs a lower bound for its send time, on the monotonic clock */
-  heard(message: Message, applied: Position, sentMs: number): void {
+  onMessage(message: Message, applied: Position, sentMs: number): void {
     if (message.type !== 'app' && message.type !== 'heartbeat') return;
     // A heartbeat's `commit` is capped at what this follower is known to have. Its `index` carries the leader's real commit
     // index.

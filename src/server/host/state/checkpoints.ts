@@ -86,7 +86,7 @@ export class Checkpoints {
   }
 
   /** The number of checkpoints since the process started. */
-  made = 0;
+  completed = 0;
 
   /** Starts the checkpoints that are due, largest log first, and truncates old log entries. Called about once a second. */
   sweep(): void {
@@ -240,21 +240,21 @@ export class Checkpoints {
   ensure(replica: HostedReplica): Promise<LogIndex> {
     const running = this.#running.get(replica);
     if (running !== undefined) return running;
-    const made = replica.checkpoint().then((index) => {
+    const writing = replica.checkpoint().then((index) => {
       this.#running.delete(replica);
-      this.made += 1;
+      this.completed += 1;
       this.#truncateLog(replica, index);
       this.#startDue();
       return index;
     });
-    this.#running.set(replica, made);
-    made.catch((error: unknown) => {
+    this.#running.set(replica, writing);
+    writing.catch((error: unknown) => {
       this.#running.delete(replica);
       if (error instanceof StoreError) replica.halt(`its checkpoint failed: ${describe(error)}`);
       else if (!replica.closed)
         endProcess(this.node.env, `the checkpoint of group ${replica.group} failed`, error);
     });
-    return made;
+    return writing;
   }
 
   /**
@@ -265,9 +265,9 @@ export class Checkpoints {
   async instead(replica: HostedReplica, write: () => Promise<LogIndex>): Promise<void> {
     for (let running = this.#running.get(replica); running; running = this.#running.get(replica))
       await running.catch(() => undefined);
-    const made = write().finally(() => this.#running.delete(replica));
-    this.#running.set(replica, made);
-    await made;
+    const writing = write().finally(() => this.#running.delete(replica));
+    this.#running.set(replica, writing);
+    await writing;
     this.#startDue();
   }
 

@@ -132,14 +132,14 @@ export class Digests {
   #comparisonOf(replica: HostedReplica): Compared {
     const known = this.#groups.get(replica.group);
     if (known?.replica === replica) return known;
-    const made = {
+    const computed = {
       replica,
       tally: new DigestTally(replica.id),
       last: undefined,
       divergedReplicas: new Set<number>(),
     };
-    this.#groups.set(replica.group, made);
-    return made;
+    this.#groups.set(replica.group, computed);
+    return computed;
   }
 
   #queueReport({ replica, last }: Compared): void {

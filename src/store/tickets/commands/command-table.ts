@@ -9,9 +9,21 @@ import { applyRetire, applySeal } from '../runs/retirement.js';
 import type { Run } from '../runs/run.js';
 import type { TicketState } from '../ticket-state.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
-import { setBlock, setBlockProblem } from './block-commands.js';
-import { checkedProblem, undoCheckProblem } from './check-rules.js';
 import { extendHold } from './extend-hold.js';
+import { kvCompareAndSet, kvDecrement, kvDelete, kvDeletePage, kvPut } from './keys/plain-commands.js';
+import { kvTxn } from './keys/transaction.js';
+import { noteMoneyBack, noteOpen, notePaid, noteTold, noteUnpaid, onOrder } from './ledger-commands.js';
+import { noteLinked, noteTransfer } from './links/link-commands.js';
+import { noteReview } from './links/review.js';
+import { endHold, refund } from './order-commands.js';
+import { getOutcome } from './outcomes.js';
+import { purchase } from './purchase.js';
+import { setBlock, setBlockProblem } from './runs/block-commands.js';
+import { amend, publish, setSale } from './runs/operator-commands.js';
+import { setRunning } from './runs/set-running.js';
+import { suspend } from './runs/suspend.js';
+import { checked, undoCheck } from './ticket-checks.js';
+import { checkedProblem, undoCheckProblem } from './validation/check-rules.js';
 import {
   countProblem,
   keyProblem,
@@ -19,30 +31,18 @@ import {
   type Problem,
   runProblem,
   valueProblem,
-} from './field-rules.js';
-import { noteMoneyBack, noteOpen, notePaid, noteTold, noteUnpaid, onOrder } from './ledger-commands.js';
-import { moneyBackProblem, paidProblem, paymentProblem, toldProblem } from './ledger-rules.js';
-import { amendProblem, runningProblem, saleProblem, suspendProblem } from './life-cycle-rules.js';
-import { noteLinked, noteTransfer } from './links/link-commands.js';
-import { linkedProblem, reviewProblem, transferProblem } from './links/link-rules.js';
-import { noteReview } from './links/review.js';
-import { amend, publish, setSale } from './operator-commands.js';
-import { endHold, refund } from './order-commands.js';
+} from './validation/field-rules.js';
+import { moneyBackProblem, paidProblem, paymentProblem, toldProblem } from './validation/ledger-rules.js';
+import { amendProblem, runningProblem, saleProblem, suspendProblem } from './validation/life-cycle-rules.js';
+import { linkedProblem, reviewProblem, transferProblem } from './validation/link-rules.js';
 import {
   confirmProblem,
   extensionProblem,
   outcomeProblem,
   purchaseProblem,
   refundProblem,
-} from './order-rules.js';
-import { getOutcome } from './outcomes.js';
-import { kvCompareAndSet, kvDecrement, kvDelete, kvDeletePage, kvPut } from './plain-commands.js';
-import { planProblem } from './plan-rules.js';
-import { purchase } from './purchase.js';
-import { setRunning } from './set-running.js';
-import { suspend } from './suspend.js';
-import { checked, undoCheck } from './ticket-checks.js';
-import { kvTxn } from './transaction.js';
+} from './validation/order-rules.js';
+import { planProblem } from './validation/plan-rules.js';
 
 /** The ways to apply a command. A row has exactly one of them. */
 interface Handlers<Body> {

@@ -20,11 +20,11 @@ import type { BucketId } from '../../state/bucket.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import type { CommandHash } from '../requests/command-hash.js';
 import { HANDLERS } from './command-table.js';
-import { countProblem, type Problem, requestIdProblem } from './field-rules.js';
-import { undecodableTermsProblem } from './ledger-rules.js';
-import { purchaseProblem } from './order-rules.js';
-import { planContradiction } from './plan-contradictions.js';
-import { timeProblem } from './time-rules.js';
+import { countProblem, type Problem, requestIdProblem } from './validation/field-rules.js';
+import { undecodableTermsProblem } from './validation/ledger-rules.js';
+import { purchaseProblem } from './validation/order-rules.js';
+import { planContradiction } from './validation/plan-contradictions.js';
+import { timeProblem } from './validation/time-rules.js';
 
 const NEEDLESS_REQUEST_ID: Problem = {
   field: 'request_id',

@@ -10,14 +10,14 @@ import type { pb } from '../../../proto/index.js';
 import { legShares, payerLink } from '../../../rules/orders/order-links.js';
 import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from '../limits.js';
 import {
-  BACK,
   DUE,
   debtOf,
-  FAILED,
   fits,
   needsOperator,
-  OWED,
   priceOf,
+  REFUND_DONE,
+  REFUND_FAILED,
+  REFUND_PENDING,
   receivedBy,
 } from '../orders/money.js';
 import { isWaiting, type Order, orderState } from '../orders/order.js';
@@ -121,25 +121,26 @@ export function noteMoneyBack(
   at: Applying,
   run: Run,
   record: OrderRecord,
-  said: pb.MoneyBack,
+  command: pb.MoneyBack,
 ): Result | undefined {
-  const debt = record.outcome.order.money?.debts[said.debt - 1];
+  const debt = record.outcome.order.money?.debts[command.debt - 1];
   if (debt === undefined) return refuse('DEBT_NOT_FOUND');
-  if (said.note) {
+  if (command.note) {
     if (!needsOperator(debt)) return undefined;
-    debt.note = said.note;
+    debt.note = command.note;
     changed(at, run, record);
     return undefined;
   }
-  const refund = said.refund;
-  const failure = cut(said.failure);
+  const refund = command.refund;
+  const failure = cut(command.failure);
   const isSame = debt.refund === refund;
   const isNew =
-    debt.state === OWED || (failure === '' ? debt.state === FAILED && !(isSame && refund !== '') : isSame);
-  const state = failure === '' ? BACK : FAILED;
+    debt.state === REFUND_PENDING ||
+    (failure === '' ? debt.state === REFUND_FAILED && !(isSame && refund !== '') : isSame);
+  const state = failure === '' ? REFUND_DONE : REFUND_FAILED;
   if (!isNew || debt.state === state) return undefined;
   Object.assign(debt, { state, refund, failure });
-  if (state === BACK && at.state.rules.recordsRefundTimes) run.noteRefund(at.nowMs);
+  if (state === REFUND_DONE && at.state.rules.recordsRefundTimes) run.noteRefund(at.nowMs);
   changed(at, run, record, failure === '' ? CHANGES.moneyBack : CHANGES.refundFailed, {
     amount: debt.amount,
   });

@@ -10,7 +10,7 @@ import { generatedExpiry, hasPassed, isPassing, mayBeSwept } from '../requests/i
 import { isOrder, keepUntil, type RequestLog, type RequestRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
-import { omitsRecords } from './plain-commands.js';
+import { omitsRecords } from './keys/plain-commands.js';
 
 /**
  * Returns the records among which a request id is found. An id in the generated format is never in the request tree, so the usual sale

@@ -10,7 +10,7 @@ import { type Candidates, type Company, closestSeats } from '../seats/closest-se
 import type { Inventory } from '../seats/inventory.js';
 import { assignSeats, type Preference } from '../seats/seat-choice.js';
 import type { SeatLayout } from '../seats/seat-layout.js';
-import type { Problem } from './field-rules.js';
+import type { Problem } from './validation/field-rules.js';
 
 export function choicesProblem(passengers: readonly pb.Passenger[]): Problem | undefined {
   const at = passengers.findIndex(({ kind }) => kind && !PASSENGER_KIND.test(kind));

@@ -11,7 +11,7 @@ import { PASSENGERS_MAX, STOPS_MAX } from '../limits.js';
 import { isSameTerms } from '../orders/stored-terms.js';
 import { commandHash } from '../requests/command-hash.js';
 import type { DecodedCommand } from './command.js';
-import { journeyProblem, partyProblem } from './order-rules.js';
+import { journeyProblem, partyProblem } from './validation/order-rules.js';
 
 interface Buyer {
   readonly caller: string;

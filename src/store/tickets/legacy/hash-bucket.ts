@@ -2,10 +2,11 @@
  * One of the 1,024 hash buckets that store plain keys and their request records while log entries are below format 10. A hash bucket is
  * loaded whole. Once the cluster is upgraded to format 10, its rows move to the key tree and it stays empty: see `keys/plain-keys.ts`.
  */
+
+import { dueHeap } from '../../../env/heap.js';
 import { pb } from '../../../proto/index.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
 import { rowComponents } from '../buckets.js';
-import { dueHeap } from '../heap.js';
 import { COMMAND_SWEEPS_MAX } from '../limits.js';
 import { encodeRecord, type RequestLog, type RequestRecord, recordOf } from '../requests/request-record.js';
 import { sweepExpired } from '../requests/request-sweep.js';

@@ -2,8 +2,9 @@
  * The group's runs that have holds or orders to adjust, whether the runs are in memory or not. They are sorted by their earliest deadline
  * and then by key. The leader uses this list to know when to propose an entry, and an entry uses it to find the holds to expire.
  */
+
+import { type Due, dueHeap } from '../../../env/heap.js';
 import type { BucketId } from '../../state/bucket.js';
-import { type Due, dueHeap } from '../heap.js';
 
 export class DueRuns {
   readonly #deadlines = new Map<BucketId, number>();

@@ -22,15 +22,15 @@ export const MONEY_WORDS: Readonly<Record<MoneyState, string>> = {
 };
 
 /** The states of a refund record (a "debt"): pending, refunded or failed. The numbers are part of the row format. */
-export const OWED = 1;
-export const BACK = 2;
-export const FAILED = 3;
-export type DebtState = typeof OWED | typeof BACK | typeof FAILED;
+export const REFUND_PENDING = 1;
+export const REFUND_DONE = 2;
+export const REFUND_FAILED = 3;
+export type DebtState = typeof REFUND_PENDING | typeof REFUND_DONE | typeof REFUND_FAILED;
 
 const DEBT_WORDS: Readonly<Record<DebtState, string>> = {
-  [OWED]: 'owed',
-  [BACK]: 'back',
-  [FAILED]: 'failed',
+  [REFUND_PENDING]: 'owed',
+  [REFUND_DONE]: 'back',
+  [REFUND_FAILED]: 'failed',
 };
 
 export interface Debt {
@@ -92,10 +92,11 @@ export const debtOf = (
   currency: string,
   atMs: number,
   surplus: boolean,
-): Debt => ({ payment, amount, currency, atMs, surplus, state: OWED, refund: '', failure: '' });
+): Debt => ({ payment, amount, currency, atMs, surplus, state: REFUND_PENDING, refund: '', failure: '' });
 
 /** Whether a refund has failed and no operator has closed it. */
-export const needsOperator = ({ state, note }: Debt): boolean => state === FAILED && note === undefined;
+export const needsOperator = ({ state, note }: Debt): boolean =>
+  state === REFUND_FAILED && note === undefined;
 
 export const sumOf = (amounts: readonly number[]): number => amounts.reduce((sum, each) => sum + each, 0);
 

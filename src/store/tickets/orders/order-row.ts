@@ -8,13 +8,13 @@ import { externalOf } from '../../../rules/orders/external-sale.js';
 import { damage } from '../damage.js';
 import { linkOf } from './link.js';
 import {
-  BACK,
   type Debt,
   type DebtState,
-  FAILED,
   type Money,
   type MoneyState,
-  OWED,
+  REFUND_DONE,
+  REFUND_FAILED,
+  REFUND_PENDING,
   UNPAID,
 } from './money.js';
 import {
@@ -109,7 +109,7 @@ function decodeCheck({ ticket, atMs, by }: pb.CheckRow, tickets: number): Check 
 
 const isMoneyState = (state: number): state is MoneyState => state <= UNPAID;
 const isDebtState = (state: number): state is DebtState =>
-  state === OWED || state === BACK || state === FAILED;
+  state === REFUND_PENDING || state === REFUND_DONE || state === REFUND_FAILED;
 
 function decodeMoney(row: pb.MoneyRow, tickets: number): Money {
   const state = row.state;

@@ -45,7 +45,7 @@ export function journeyOf(
   };
 }
 
-/** The unconfirmed cancellation of a run. See `commands/suspend.ts`. */
+/** The unconfirmed cancellation of a run. See `commands/runs/suspend.ts`. */
 export interface Suspension {
   readonly reason: string;
   /** When the run was suspended. */

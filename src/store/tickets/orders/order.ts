@@ -178,8 +178,10 @@ export function addsUp({ money, states }: Order): boolean {
   const live = money.fares.filter(
     (_, ticket) => states[ticket] === SOLD || (states[ticket] === HELD && money.state === PAID),
   );
-  const back = money.debts.filter(({ currency }) => currency === money.currency).map(({ amount }) => amount);
-  return money.paid === sumOf(live) + money.kept + sumOf(back);
+  const refunds = money.debts
+    .filter(({ currency }) => currency === money.currency)
+    .map(({ amount }) => amount);
+  return money.paid === sumOf(live) + money.kept + sumOf(refunds);
 }
 
 /**

@@ -9,7 +9,7 @@ import type { LogIndex } from '../../../raft/ids.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
 import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
 import { isPending } from './link.js';
-import { type Debt, needsOperator, OWED } from './money.js';
+import { type Debt, needsOperator, REFUND_PENDING } from './money.js';
 import type { Order } from './order.js';
 import { awaitsReview } from './order.js';
 import { isGivenUp } from './order-history.js';
@@ -72,7 +72,7 @@ export function pendingTasksOf(order: Order): number {
     if (money.lateMs > 0) tasks |= TASK_BITS.money;
     if (links?.some(isPending) || awaitsReview(order)) tasks |= TASK_BITS.money;
     for (const debt of money.debts) {
-      if (debt.state === OWED) tasks |= TASK_BITS.money;
+      if (debt.state === REFUND_PENDING) tasks |= TASK_BITS.money;
       if (needsOperator(debt)) tasks |= TASK_BITS.failedMoney;
     }
   }
@@ -93,7 +93,7 @@ export function owedSinceMs({ money, history, links, reviewMs }: Order, kind: Ow
       return Math.min(
         reviewMs ?? Infinity,
         ...(money?.lateMs ? [money.lateMs] : []),
-        ...debtMs(({ state }) => state === OWED),
+        ...debtMs(({ state }) => state === REFUND_PENDING),
         ...(links ?? []).filter(isPending).map(({ pendingMs }) => pendingMs),
       );
     case 'messages':

@@ -8,7 +8,7 @@ import { labelJourney } from '../../../rules/trains/stop-labels.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket, runBuckets } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
-import { isDate, isName } from '../commands/field-rules.js';
+import { isDate, isName } from '../commands/validation/field-rules.js';
 import { type Delays, journeyDelay } from '../delays.js';
 import { LIST_LIMIT_MAX } from '../limits.js';
 import { mayAlight, mayBoard } from '../run-plan.js';

@@ -10,7 +10,7 @@ import { sellerOf } from '../../../rules/orders/sellers.js';
 import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
 import { refuseProblem } from '../commands/command.js';
-import { nameProblem } from '../commands/field-rules.js';
+import { nameProblem } from '../commands/validation/field-rules.js';
 import { describeOrder } from '../orders/order.js';
 import { commandHash } from '../requests/command-hash.js';
 import type { OrderRecord } from '../requests/request-record.js';

@@ -9,7 +9,7 @@ import { sellerOf } from '../../../rules/orders/sellers.js';
 import type { BucketId } from '../../state/bucket.js';
 import { plainRouteKey, requestRow, runBucket } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
-import { keyProblem, runProblem } from '../commands/field-rules.js';
+import { keyProblem, runProblem } from '../commands/validation/field-rules.js';
 import { LIST_LIMIT_MAX } from '../limits.js';
 import { isOrder } from '../requests/request-record.js';
 import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';

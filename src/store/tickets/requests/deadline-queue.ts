@@ -5,7 +5,7 @@
  * deadline could be the next one. The order is therefore the same as if every record were in memory. All replicas need that same
  * order, because it decides which records a log entry processes.
  */
-import { type Due, dueHeap, Heap } from '../heap.js';
+import { type Due, dueHeap, Heap } from '../../../env/heap.js';
 import type { RequestRecord } from './request-record.js';
 import type { RunIndex } from './run-index.js';
 import type { IndexedRow } from './run-index-page.js';

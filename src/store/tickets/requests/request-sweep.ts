@@ -1,6 +1,7 @@
 /** Deletes request records that no retry can ask for any more, oldest first and a few with each command. */
+
+import type { Due } from '../../../env/heap.js';
 import type { RowKey } from '../../state/bucket.js';
-import type { Due } from '../heap.js';
 import { lastNotAfterMs, type RequestRecord } from './request-record.js';
 
 export interface SweptRecords {

@@ -25,7 +25,7 @@ export interface Waiter extends Demand {
 /** The estimated memory use of a waiter. */
 const WAITER_BYTES = 300;
 
-const nameOf = ({ className, fromStop, toStop, preferences }: Demand): string =>
+const demandKey = ({ className, fromStop, toStop, preferences }: Demand): string =>
   `${fromStop} ${toStop} ${preferences.length} ${className}`;
 
 export class Waitlist {
@@ -64,7 +64,7 @@ export class Waitlist {
   }
 
   #count(demand: Demand, by: number): void {
-    const name = nameOf(demand);
+    const name = demandKey(demand);
     const counted = this.#demands.get(name) ?? { demand, count: 0 };
     counted.count += by;
     if (counted.count > 0) this.#demands.set(name, counted);

@@ -1,5 +1,5 @@
 /** The passenger secret of services in tests. */
-import type { PassengerSecret } from '../passenger-ids.js';
+import type { PassengerSecret } from '../buyers/passenger-ids.js';
 
 export const PASSENGER_SECRET: PassengerSecret = {
   text: 'the secret of the passenger key in tests',

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../client/testing/virtual-clock.js';
 import { seededRandom } from '../../../../env/seeded-random.js';
+import { HOUR_MS } from '../../../../rules/dates.js';
 import type { HttpRequest } from '../../http-exchange.js';
 import type { PaidOrder, ProviderPayment } from '../provider.js';
 import { BankInMemory, SECRET } from '../testing/bank-in-memory.js';
@@ -10,7 +11,6 @@ import { balanceOf } from './book.js';
 import { seededFaults } from './fault-profile.js';
 
 const order: PaidOrder = { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'alice' };
-const HOUR_MS = 3_600_000;
 
 let clock: VirtualClock;
 let heard: HttpRequest[];

@@ -2,7 +2,9 @@
  * The logic of the sandbox bank. Payments and refunds are entries in an append-only ledger, and each response waits until the
  * state that it reports is on disk.
  */
+
 import type { Env, Timer } from '../../../../env/env.js';
+import { HOUR_MS } from '../../../../rules/dates.js';
 import type { PaidOrder } from '../provider.js';
 import type { Account, Book, Entry, Line } from './book.js';
 import { balanceOf } from './book.js';
@@ -39,7 +41,6 @@ export class BankRefusal extends Error {
 /** Called for each ledger line that needs a webhook, once the line is on disk. */
 export type Listener = (line: number, account: Account) => void;
 
-const HOUR_MS = 3_600_000;
 /** Idempotency keys expire after this time, as they do at Stripe. The same key then creates a new payment. */
 export const KEY_LIFE_MS = 24 * HOUR_MS;
 /** An unpaid payment closes automatically after this time. */

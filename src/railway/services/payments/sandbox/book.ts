@@ -154,6 +154,8 @@ function failed(refund: ProviderRefund, entry: { refund: string; failure: string
 
 /** The merchant's balance from a payment: the amount received minus the successful refunds. */
 export function balanceOf({ paid, refunds }: Pick<ProviderPayment, 'paid' | 'refunds'>): number {
-  const back = refunds.filter(({ state }) => state === 'made').reduce((sum, { amount }) => sum + amount, 0);
-  return (paid?.amount ?? 0) - back;
+  const refunded = refunds
+    .filter(({ state }) => state === 'made')
+    .reduce((sum, { amount }) => sum + amount, 0);
+  return (paid?.amount ?? 0) - refunded;
 }

@@ -1,5 +1,5 @@
 /** The test cards of the sandbox bank and the behaviour that each triggers. An unknown card behaves like `good`. */
-import { DAY_MS } from '../../../../rules/dates.js';
+import { DAY_MS, MINUTE_MS } from '../../../../rules/dates.js';
 
 export interface Card {
   /** A description for the payment page and the help text. It completes the phrase "a card that ...". */
@@ -18,8 +18,6 @@ export interface Card {
   /** The first refund of the payment fails after this delay. */
   readonly refundFailsMs?: number;
 }
-
-const MINUTE_MS = 60_000;
 
 export const CARDS = {
   good: { does: 'pays' },

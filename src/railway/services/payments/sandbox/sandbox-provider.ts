@@ -66,9 +66,9 @@ export class SandboxProvider implements PaymentProvider {
     });
     if (answer.status === 422) return { id: '', key, amount, state: 'failed', failure: messageOf(answer) };
     const { refunds } = this.#value(answer) as ProviderPayment;
-    const made = refunds.findLast((refund) => refund.key === key);
-    if (made === undefined) throw new Error(`the bank's response does not contain the refund ${key}`);
-    return made;
+    const refund = refunds.findLast((refund) => refund.key === key);
+    if (refund === undefined) throw new Error(`the bank's response does not contain the refund ${key}`);
+    return refund;
   }
 
   async *list(sinceMs: number): AsyncGenerator<ProviderPayment> {

@@ -1,14 +1,14 @@
 /** Delivers the sandbox bank's webhooks. Each goes to one of the addresses that its payment was created with. The addresses take
  *  turns, so that every service process gets a share, and a webhook that no address accepts is retried with backoff. */
+
 import type { Clock } from '../../../../env/env.js';
+import { HOUR_MS, SECOND_MS } from '../../../../rules/dates.js';
 import { type HttpSend, retryAfterMs } from '../../http-exchange.js';
 import type { Account } from './book.js';
 import { cardOf } from './cards.js';
 import type { FaultProfile } from './fault-profile.js';
 import { signedWebhook } from './signature.js';
 
-const SECOND_MS = 1_000;
-const HOUR_MS = 3_600 * SECOND_MS;
 /** The backoff after each failure. The delays add up to about three days. */
 const PAUSES_MS = [
   SECOND_MS,

@@ -232,15 +232,15 @@ export class StripeProvider implements PaymentProvider {
     try {
       // Try a new idempotency key only if the replayed error is a rejection. After a replayed server error the refund may exist,
       // and a new key could pay it out twice.
-      const made = await this.#post(
+      const created = await this.#post(
         'create a refund',
         key,
         (idempotencyKey) => this.#stripe.refunds.create(request, { idempotencyKey }),
         isRefusal,
       );
-      const isStale = isReplay(made.lastResponse.headers);
+      const isStale = isReplay(created.lastResponse.headers);
       return refundOf(
-        isStale ? await this.#call('read refunds', () => this.#stripe.refunds.retrieve(made.id)) : made,
+        isStale ? await this.#call('read refunds', () => this.#stripe.refunds.retrieve(created.id)) : created,
       );
     } catch (error) {
       if (isRefusal(error)) return failed(error.message);

@@ -3,6 +3,7 @@
 import { html } from 'hono/html';
 import type { ClassInventory, RunDetail, RunSummary } from '../../../../client/index.js';
 import { stopNameIn } from '../../../../rules/stations/shared-names.js';
+import { runPath } from '../../../../rules/trains/run-path.js';
 import { saleClosesMs, saleOpensMs } from '../../../../rules/trains/sale-window.js';
 import { trainLabelOf } from '../../../../rules/trains/train-names.js';
 import { isCalendarDate } from '../../../../text/dates.js';
@@ -74,7 +75,7 @@ function runList(
     const [day, clock] = [dateIn(timezone ?? 'UTC', ms), timeIn(timezone ?? 'UTC', ms)];
     return `${day === date ? '' : `${day} `}${clock}${timezone === undefined ? ' UTC' : ''}`;
   };
-  return table('Runs', rows, ({ run }) => `${run.line}/${run.train}/${run.date}`, [
+  return table('Runs', rows, ({ run }) => runPath(run), [
     {
       title: 'Train',
       cell: (row) => html`<a href="${page.link('/runs/seats', { ...row.run })}">${trainLabelOf(row)}</a>`,
@@ -127,12 +128,12 @@ export async function seatsScreen(page: Page): Promise<Screen> {
     };
   const reading = await page.lookups.seats({ line, train, date });
   const title = `Train ${train}`;
-  const back = html`<a href="${page.link('/runs', { line, date })}">Other runs of ${line}</a>`;
+  const otherRuns = html`<a href="${page.link('/runs', { line, date })}">Other runs of ${line}</a>`;
   const { value: seats, failure } = reading;
   if (seats === undefined)
     return {
       title,
-      lead: back,
+      lead: otherRuns,
       body: whenRead(reading, () => undefined),
       httpStatus:
         failure?.reason === 'INVALID_REQUEST' ? 400 : failure?.reason.endsWith('_NOT_FOUND') ? 404 : 503,
@@ -143,7 +144,7 @@ export async function seatsScreen(page: Page): Promise<Screen> {
   const departure = `${departureDayOf(first)} ${timeIn(first.fromTimezone ?? 'UTC', first.departureMs)}`;
   return {
     title: `Train ${trainLabelOf(first)}`,
-    lead: html`${departure}${leavesOnOtherDay(first) && ` (service date ${date})`}, ${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} · ${saleState(detail, page.nowMs)} ${delay(detail)} ${delay(detail) && detail.delays?.reason} · ${back}`,
+    lead: html`${departure}${leavesOnOtherDay(first) && ` (service date ${date})`}, ${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} · ${saleState(detail, page.nowMs)} ${delay(detail)} ${delay(detail) && detail.delays?.reason} · ${otherRuns}`,
     body: [
       card('Seats by segment', pictures(page, seats), { reading }),
       chosen &&

@@ -65,7 +65,7 @@ interface FormOptions {
   readonly showsErrors: boolean;
 }
 
-interface Booking {
+interface Checkout {
   readonly draft: Draft;
   readonly trains: readonly ChosenTrain[];
   /** The first train. */
@@ -200,8 +200,12 @@ function heading(view: View, title: string, legs: readonly Journey[]): Html {
 /** The address of the search that has led to this draft. */
 function searchLink(view: View, draft: Draft, trains: readonly Journey[]): string {
   const { length } = outwardOf(draft);
-  const back = draft.back && trains[length];
-  return trainsLink(view, spanOf(trains.slice(0, length)), back ? { return: departureDate(back) } : {});
+  const firstReturnTrain = draft.back && trains[length];
+  return trainsLink(
+    view,
+    spanOf(trains.slice(0, length)),
+    firstReturnTrain ? { return: departureDate(firstReturnTrain) } : {},
+  );
 }
 
 async function unavailablePage(
@@ -209,7 +213,7 @@ async function unavailablePage(
   draft: Draft,
   trains: readonly ChosenTrain[],
   offer: ChosenTrain,
-  obstacle: string,
+  blocker: string,
   failure: RailkvError | undefined,
 ): Promise<Response> {
   const { texts } = view;
@@ -218,7 +222,7 @@ async function unavailablePage(
     return view.context.redirect(waitlistLink(view, draft, draft.travellers.length), 303);
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepPassengers')}
-${heading(view, obstacle, [offer])}
+${heading(view, blocker, [offer])}
 ${notice('bad', failure ? errorText(failure, view.language) : texts.notBookable)}
 ${draft.replaces && notice('plain', html`${texts.reservationKept} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${texts.backToPayment}</a>`)}
 ${!draft.travellers.every(isBlank) && notice('good', texts.passengersKept)}
@@ -226,13 +230,13 @@ ${kindOf(draft) !== 'itinerary' && (await alternatives(view, offer, draft))}
 <div class="row actions"><a class="button" href="${searchLink(view, draft, trains)}">${icon('search')}${texts.otherTrains}</a>
 ${offer.currency === '' && html`<a class="button primary" href="${draftLink(view, draft)}">${texts.tryAgain}</a>`}</div>
 </div>`;
-  return await render(view, { title: obstacle, content, needs: ['checkout', 'search'], status: 409 });
+  return await render(view, { title: blocker, content, needs: ['checkout', 'search'], status: 409 });
 }
 
 const callingPoints = ({ stops, from, to }: OfferDetail): OfferDetail['stops'] =>
   stops.slice(from.stop, to.stop + 1);
 
-function passengerSection(view: View, booking: Booking): Html {
+function passengerSection(view: View, booking: Checkout): Html {
   const { texts } = view;
   const { draft, errors, saved = [] } = booking;
   const { travellers } = draft;
@@ -263,7 +267,7 @@ ${!travellers.every(isBlank) && editButton(view, draft, 'link', 'clear', 'docume
 </section>`;
 }
 
-function travellerFields(view: View, booking: Booking, traveller: Traveller, at: number): Html {
+function travellerFields(view: View, booking: Checkout, traveller: Traveller, at: number): Html {
   const { texts, format } = view;
   const { draft, offer, priced, errors, saved } = booking;
   const fare = fareOf(priced, traveller);
@@ -312,7 +316,7 @@ ${(draft.travellers.length > 1 || traveller.id) && editButton(view, draft, 'link
 /** The field for a document number, or the name of a passenger who is known by an id. */
 function identityFields(
   view: View,
-  { draft, errors }: Booking,
+  { draft, errors }: Checkout,
   { id, document }: Traveller,
   at: number,
 ): Html {
@@ -333,7 +337,7 @@ ${editButton(view, draft, 'link', `retype:${at}`, `document-${at}`, texts.otherN
 
 function seatSection(
   view: View,
-  { draft, errors, trains }: Booking,
+  { draft, errors, trains }: Checkout,
   coaches: readonly CoachSeats[],
   hasChosen: boolean,
 ): Html {
@@ -391,7 +395,7 @@ function emailSection(
 ${hidden('stored-email', stored)}${control}</section>`;
 }
 
-function summary(view: View, { draft, trains, offer, priced }: Booking): Html {
+function summary(view: View, { draft, trains, offer, priced }: Checkout): Html {
   const { texts, format } = view;
   const { currency } = offer;
   const total = draft.travellers.reduce((sum, traveller) => sum + fareOf(priced, traveller).amount, 0);

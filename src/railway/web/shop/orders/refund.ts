@@ -43,7 +43,7 @@ export const confirmRefund = (view: View): Promise<Response> =>
     const ids = form.has('train') ? form.getAll('train') : [orderIdOf(view)];
     if (
       amounts.length !== ids.length ||
-      !amounts.every((back) => /^\d{1,15}$/.test(back)) ||
+      !amounts.every((amount) => /^\d{1,15}$/.test(amount)) ||
       party.length === 0
     )
       throw new RailkvError('INVALID_REQUEST', 'the form lacks the quoted amount or the passengers');

@@ -6,7 +6,7 @@ import { addDays } from '../../../../rules/dates.js';
 import { dateIn } from '../../../../text/time-zones.js';
 import { html } from '../../http/html.js';
 import type { OfferQuery, PricedOffer } from '../../sales/sales.js';
-import { LoadCache } from '../../search/load-cache.js';
+import { LoadCache } from '../../view/load-cache.js';
 import { type IconName, icon } from '../parts/icons.js';
 import { render } from '../parts/layout.js';
 import { tripAlerts } from '../parts/order-status.js';

@@ -45,8 +45,12 @@ export async function showTrains(view: View, starters: Starters): Promise<Respon
   const given = (name: string): string => (view.query[name] ?? '').trim().slice(0, STATION_LENGTH_MAX);
   const journey = { from: given('from'), to: given('to'), date: given('date') };
   const out = view.query.out;
-  const back = given('return');
-  const query: TripQuery = out ? { ...journey, out } : back ? { ...journey, return: back } : journey;
+  const returnDate = given('return');
+  const query: TripQuery = out
+    ? { ...journey, out }
+    : returnDate
+      ? { ...journey, return: returnDate }
+      : journey;
   const errors = checkQuery(view, query);
   const named = await resolveNames(view, query, errors);
   const fault = Object.keys(errors).length === 0 && (await optional(returnFault(view, query)));
@@ -129,7 +133,7 @@ async function trainsPage(
   const departed = direct.offers.filter(({ sale }) => sale === 'departed').length;
   const first = direct.offers[0] ?? day.journeys[0]?.[0];
   const today = dateIn(first ? timezoneOf(first) : 'UTC', view.nowMs);
-  const back = trainsLink(view, { ...query, from: query.to, to: query.from }, { time: undefined });
+  const reverseLink = trainsLink(view, { ...query, from: query.to, to: query.from }, { time: undefined });
   const empty =
     trains === 0 && direct.unanswered.length === 0 && (await noTrainsCard(view, query, day, withChanges > 0));
   const counts = [
@@ -143,7 +147,7 @@ ${steps(view, 'stepTrain')}
 <div><h1>${title}</h1>
 <p class="lead">${view.format.date(query.date)} · ${counts.filter(Boolean).join(' · ')}</p></div>
 <div class="refine"><details class="disclosure"><summary>${texts.changeSearch}</summary>${searchForm(view, named, {}, true)}</details>
-${!step && html`<a class="link" href="${back}">${icon('swap')}${texts.returnJourney}</a>`}</div>${step?.notice}
+${!step && html`<a class="link" href="${reverseLink}">${icon('swap')}${texts.returnJourney}</a>`}</div>${step?.notice}
 ${days(view, query, today)}
 ${(first !== undefined || Object.keys(parametersOf(selectionOf(view))).length > 0) && filterForm(view, query)}
 ${direct.unanswered.length + (connections?.unanswered.length ?? 0) > 0 && notice('warn', texts.someUnanswered)}
@@ -262,14 +266,14 @@ function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
   const { price, seatsLeft } = priced;
   const label = html`<span>${format.seatClass(priced.class)}</span> <b>${price === undefined ? '–' : view.fragments.money(price, offer.currency)}</b>`;
   const { passengers = 1 } = selectionOf(view);
-  const obstacle =
+  const blocker =
     obstacleOf(view, offer, priced) ?? (seatsLeft < passengers ? texts.tooFewSeats(seatsLeft) : undefined);
   const ride = { offer: offer.id, class: priced.class };
   // A leg of a return trip cannot wait for seats.
   const isOneWay = !view.query.return && !view.query.out;
-  if (obstacle !== undefined && isOneWay && hasWaitlist(view, offer, priced))
-    return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${timedTrainName(offer)}</span> ${label} <span>${obstacle}</span> <u>${texts.joinWaitlist}</u></a>`;
-  if (obstacle !== undefined) return html`<div class="fare">${label} <span>${obstacle}</span></div>`;
+  if (blocker !== undefined && isOneWay && hasWaitlist(view, offer, priced))
+    return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${timedTrainName(offer)}</span> ${label} <span>${blocker}</span> <u>${texts.joinWaitlist}</u></a>`;
+  if (blocker !== undefined) return html`<div class="fare">${label} <span>${blocker}</span></div>`;
   const seats =
     seatsLeft > FEW_SEATS
       ? html`<span class="plenty">${texts.available}</span>`

@@ -76,7 +76,7 @@ export function waitEndMs(choices: readonly Order[]): number {
 /** The choices of a waitlist request, each with the buyer's place. */
 export function choiceList(view: View, choices: readonly Order[]): Html {
   const { texts, format } = view;
-  const standing = (order: Order): Html => {
+  const stateText = (order: Order): Html => {
     const { state, waiting } = order;
     if (waiting?.closed) return badge('bad', texts.choiceClosed);
     if (waiting) return badge('warn', waiting.place ? texts.placeNumber(waiting.place) : texts.stateWaiting);
@@ -86,7 +86,7 @@ export function choiceList(view: View, choices: readonly Order[]): Html {
     .toSorted((a, b) => a.departureMs - b.departureMs)
     .map(
       (order) =>
-        html`<li class="stack"><p class="row spread hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)} ${standing(order)}</p>${timeline(view, order)}${remarks(view, order)}</li>`,
+        html`<li class="stack"><p class="row spread hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)} ${stateText(order)}</p>${timeline(view, order)}${remarks(view, order)}</li>`,
     );
   return html`<ol class="stack divided">${items}</ol>`;
 }

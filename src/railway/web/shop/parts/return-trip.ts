@@ -64,7 +64,7 @@ export async function returnStep(
       .join(', '),
     format.moment(timezoneOf(last, last.to), last.arrivalMs),
   );
-  const back = view.link('/trains', {
+  const returnLink = view.link('/trains', {
     from: to,
     to: from,
     date: departureDate(first),
@@ -72,7 +72,7 @@ export async function returnStep(
     ...(passengers && { passengers }),
   });
   return {
-    notice: notice('plain', html`${text} <a href="${back}">${texts.changeOutward}</a>`),
+    notice: notice('plain', html`${text} <a href="${returnLink}">${texts.changeOutward}</a>`),
     afterMs: last.arrivalMs,
   };
 }

@@ -116,9 +116,9 @@ export const BOOKING_TEXTS = {
   changeFee: both('Fee', '手续费'),
   changeCost: both('Cost of the change', '改签实际费用'),
   paysInFull: both(
-    (back: string) =>
-      `You pay for the new tickets in full, and then get ${back} back for the current ones. Those stay valid until you have paid.`,
-    (back) => `请全额支付新票票款，支付后将退还原票款 ${back}。支付前原票仍然有效。`,
+    (refund: string) =>
+      `You pay for the new tickets in full, and then get ${refund} back for the current ones. Those stay valid until you have paid.`,
+    (refund) => `请全额支付新票票款，支付后将退还原票款 ${refund}。支付前原票仍然有效。`,
   ),
   oldTrainCancelled: both(
     'Your old train is cancelled and refunded in full. Pay to buy these tickets, or cancel this order.',

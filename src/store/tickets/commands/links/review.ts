@@ -5,16 +5,16 @@
  */
 
 import type { pb } from '../../../../proto/index.js';
-import { CHANGE_FEE, returnsChangeFee } from '../../../../rules/orders/order-links.js';
+import { returnsChangeFee } from '../../../../rules/orders/order-links.js';
 import { replacedOrder } from '../../orders/link.js';
-import { sumOf } from '../../orders/money.js';
 import { type Order, SOLD } from '../../orders/order.js';
 import { CHANGES } from '../../orders/order-history.js';
-import { type Result, refuse } from '../../refusals.js';
+import type { Result } from '../../refusals.js';
 import type { OrderRecord } from '../../requests/request-record.js';
 import type { Run } from '../../runs/run.js';
 import type { Applying } from '../applying.js';
-import { changed, refundTickets } from '../order-steps.js';
+import { changed } from '../order-steps.js';
+import { refundChangeFees } from './change-fees.js';
 
 /** A ticket needs only one waiver. The others keep each further break from being announced twice. */
 const TICKET_WAIVERS_MAX = 8;
@@ -34,46 +34,6 @@ export function addReviewTask(order: Order, nowMs: number): void {
   order.reviewMs = Math.max(nowMs, (order.reviewMs ?? 0) + 1);
 }
 
-/** Call it when tickets are refunded. The fee for their change is in the old order, which may be in another group. */
-export function requestFeeRefund(
-  { state, nowMs }: Applying,
-  order: Order,
-  waiver: string | null | undefined,
-): void {
-  if (state.rules.refundsChangeFees && replacedOrder(order) !== undefined && returnsChangeFee(waiver))
-    addReviewTask(order, nowMs);
-}
-
-/** A ticket leaves an order only once, so the refund record that names its passenger makes a repeat harmless. */
-function refundChangeFees(
-  at: Applying,
-  run: Run,
-  record: OrderRecord,
-  fees: readonly pb.ChangeFee[],
-): Result | undefined {
-  const { order } = record.outcome;
-  const { money, links = [], passengers } = order;
-  const shareOf = (id: string): number => fees.find(({ passengerId }) => passengerId === id)?.amount ?? 0;
-  const isRefunded = (id: string): boolean =>
-    money?.debts.some(({ waiver, passengerIds }) => waiver === CHANGE_FEE && passengerIds?.includes(id)) ===
-    true;
-  const due = links
-    .flatMap(({ passengerIds }) => passengerIds)
-    .filter((id) => shareOf(id) > 0 && !isRefunded(id));
-  if (money === undefined || due.length === 0) return undefined;
-  const amount = sumOf(due.map(shareOf));
-  if (amount > money.kept) return refuse('REFUND_TOO_HIGH', { paid: String(money.kept) });
-  money.kept -= amount;
-  refundTickets(
-    at,
-    order,
-    due.map((id) => passengers.indexOf(id)),
-    { amount, fee: 0, waiver: CHANGE_FEE },
-  );
-  changed(at, run, record);
-  return undefined;
-}
-
 export function noteReview(
   at: Applying,
   run: Run,
@@ -88,7 +48,7 @@ export function noteReview(
     changed(at, run, record);
   }
   if (!waiver) return undefined;
-  const { passengerId, brokenAt } = waiver as pb.Waiver;
+  const { passengerId, brokenAt } = waiver;
   const { waivers = [], states, passengers } = order;
   const own = waivers.filter((each) => each.passengerId === passengerId);
   const isNew = own.length < TICKET_WAIVERS_MAX && own.every((each) => each.brokenAt !== brokenAt);
@@ -96,4 +56,14 @@ export function noteReview(
   order.waivers = [...waivers, { passengerId, brokenAt }];
   changed(at, run, record, notifies ? CHANGES.connectionBroken : undefined);
   return undefined;
+}
+
+/** Call it when tickets are refunded. The fee for their change is in the old order, which may be in another group. */
+export function requestFeeRefund(
+  { state, nowMs }: Applying,
+  order: Order,
+  waiver: string | null | undefined,
+): void {
+  if (state.rules.refundsChangeFees && replacedOrder(order) !== undefined && returnsChangeFee(waiver))
+    addReviewTask(order, nowMs);
 }

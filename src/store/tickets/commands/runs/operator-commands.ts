@@ -1,0 +1,116 @@
+/** The commands of the railway operator: Publish, Amend and SetSale. */
+
+import { pb } from '../../../../proto/index.js';
+import { hashOfPlan } from '../../../../rules/trains/plan-hash.js';
+import { arrivalDelayOf } from '../../delays.js';
+import { type Result, refuse, refuseWith } from '../../refusals.js';
+import type { RunPlan } from '../../run-plan.js';
+import type { PlanSummary } from '../../runs/line-index.js';
+import type { Run } from '../../runs/run.js';
+import { saleTimesOf } from '../../runs/sale-times.js';
+import type { Applying, ApplyingCommand } from '../applying.js';
+import { runNotFound } from '../purchase.js';
+import { saleProblem } from '../validation/life-cycle-rules.js';
+import { isPlan, nextPlan } from './next-plan.js';
+
+/**
+ * Publishes a run. If the run exists, the command succeeds without a change if its plan equals the original or the current plan,
+ * and is rejected otherwise.
+ */
+export function publish(at: ApplyingCommand, run: Run, command: pb.Publish): Result {
+  const plan = new pb.Publish({ ...command, sale: null });
+  if (run.plan !== undefined) {
+    const isKnown = run.plan.sameAs(plan) || (run.plan.version > 1 && run.plan.hash === hashOfPlan(plan));
+    return isKnown ? {} : refuse('RUN_EXISTS');
+  }
+  run.publish(plan);
+  run.setSaleTimes(saleTimesOf(command.sale));
+  at.state.onSaleTimes?.(run);
+  at.state.groupLines.add(run.line);
+  at.state.setDue(run, undefined); // cancels the clean-up that is scheduled for an unpublished run
+  indexRun(at, run);
+  at.events?.add(pb.EventKind.EVENT_KIND_PUBLISHED, run, at.caller);
+  return {};
+}
+
+/** Changes the plan immediately. The orders are adjusted by the following entries: see `amendment-pass.ts`. */
+export function amend(at: ApplyingCommand, run: Run, command: pb.Amend): Result {
+  if (run.plan === undefined) return runNotFound(at, run);
+  const next = nextPlan(run, run.plan, command, at.nowMs, at.state.rules);
+  if (!isPlan(next)) return next;
+  const released = run.blocks.all.filter(({ name }) => command.releaseBlocks.includes(name));
+  for (const block of released) run.blocks.end(block);
+  if (next !== run.plan) changePlan(at, run, next);
+  else if (released.length > 0) at.state.noteDue(run);
+  return { planVersion: next.version };
+}
+
+/** Switches the run to an amended or corrected plan, and starts the pass over its orders. */
+export function changePlan(at: Applying, run: Run, plan: RunPlan): void {
+  run.amend(plan);
+  indexRun(at, run);
+  at.state.noteDue(run);
+}
+
+/** Writes the run's present plan and suspension to the index of its line, which also outdates the cached responses to queries. */
+export function indexRun({ state, rules }: Applying, run: Run): void {
+  const index = state.line(run.line);
+  index.setRun(run.train, run.date, run.presentPlan, {
+    ...(state.rules.indexesRunSummaries && summaryOf(run)),
+    ...(rules.indexesOpenings && openingsOf(run)),
+  });
+  state.runs.touch(run);
+  state.touch(index);
+  indexDelay(state, run);
+}
+
+/** Writes the delay of the run's arrival to the index of its line, so that a listing knows which runs are still on their way. */
+export function indexDelay(state: Applying['state'], run: Run): void {
+  if (!state.rules.indexesDelays) return;
+  const index = state.line(run.line);
+  if (index.setDelay(run.train, run.date, arrivalDelayOf(run.presentPlan, run.delays))) state.touch(index);
+}
+
+function openingsOf({ sale }: Run): PlanSummary {
+  const times = sale?.opensMs ?? [];
+  return {
+    ...(times.length > 0 && { firstOpeningMs: Math.min(...times) }),
+    lastOpeningMs: Math.max(1, ...times),
+  };
+}
+
+function summaryOf({ presentPlan: plan, suspension, isSuspensionLifted }: Run): PlanSummary {
+  const { hash: planHash, version: planVersion, cancelled } = plan;
+  return {
+    planHash,
+    ...(plan.publish.source && { source: plan.publish.source }),
+    ...(planVersion > 1 && { publishedHash: plan.at(1).hash, planVersion, cancelled }),
+    ...(suspension && { suspended: true }),
+    ...(isSuspensionLifted && { suspensionLifted: true }),
+  };
+}
+
+export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale): Result {
+  if (run.plan === undefined) return runNotFound(at, run);
+  if (command.sale) return setSaleTimes(at, run, command.sale);
+  const open = command.open;
+  if (open !== run.closed) return {};
+  run.setSale(open);
+  at.state.runs.touch(run);
+  const kind = open ? pb.EventKind.EVENT_KIND_SALE_OPENED : pb.EventKind.EVENT_KIND_SALE_CLOSED;
+  at.events?.add(kind, run, at.caller);
+  return {};
+}
+
+function setSaleTimes(at: ApplyingCommand, run: Run, sale: pb.SaleTimes): Result {
+  const problem = saleProblem(sale, run.presentPlan.stops.length);
+  if (problem !== undefined)
+    return refuseWith('INVALID_REQUEST', `${problem.field} ${problem.message}`, { field: problem.field });
+  run.setSaleTimes(saleTimesOf(sale));
+  at.state.onSaleTimes?.(run);
+  // A leader that has just restarted may use an older format. Its entry removes the indexed times, which would now be wrong.
+  const listed = at.state.line(run.line).trains.get(run.train)?.dates.get(run.date);
+  if (at.rules.indexesOpenings || listed?.lastOpeningMs) indexRun(at, run);
+  at.state.runs.touch(run);
+  return {};
+}

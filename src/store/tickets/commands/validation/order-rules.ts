@@ -1,0 +1,103 @@
+/** Validates the commands with which a buyer purchases, refunds, and asks for the outcome of a request. */
+import type { pb } from '../../../../proto/index.js';
+import { usesLinks } from '../../../../rules/orders/order-links.js';
+import { hasChoice } from '../../../../rules/orders/passenger-choices.js';
+import { HOLD_MS_MAX, PASSENGERS_MAX, STOPS_MAX } from '../../limits.js';
+import { choicesProblem } from '../purchase-choices.js';
+import {
+  countProblem,
+  isName,
+  keyProblem,
+  nameProblem,
+  orderProblem,
+  type Problem,
+  requestIdProblem,
+  runProblem,
+} from './field-rules.js';
+import { externalProblem, priceProblem } from './ledger-rules.js';
+import { linksProblem } from './link-rules.js';
+
+function repeats(values: readonly string[]): boolean {
+  return new Set(values).size !== values.length;
+}
+
+export function passengersProblem(passengers: readonly pb.Passenger[]): Problem | undefined {
+  if (passengers.length < 1 || passengers.length > PASSENGERS_MAX)
+    return { field: 'passengers', message: `must be 1 to ${PASSENGERS_MAX}` };
+  for (const [at, { passengerId, preference }] of passengers.entries()) {
+    if (!isName(passengerId)) return nameProblem(`passengers[${at}].passenger_id`, passengerId);
+    if (preference && preference !== 'window' && preference !== 'aisle')
+      return { field: `passengers[${at}].preference`, message: 'must be empty, window or aisle' };
+  }
+  if (passengers.length > 1 && repeats(passengers.map((passenger) => passenger.passengerId)))
+    return { field: 'passengers', message: 'must not name a passenger twice' };
+  return passengers.some(hasChoice) ? choicesProblem(passengers) : undefined;
+}
+
+export function journeyProblem(purchase: pb.Purchase): Problem | undefined {
+  return (
+    runProblem('run', purchase.run) ??
+    countProblem('from_stop', purchase.fromStop, 0, STOPS_MAX - 1) ??
+    countProblem('to_stop', purchase.toStop, 0, STOPS_MAX - 1) ??
+    nameProblem('from_station', purchase.fromStation) ??
+    nameProblem('to_station', purchase.toStation) ??
+    nameProblem('class', purchase.class)
+  );
+}
+
+export const purchaseProblem = (purchase: pb.Purchase): Problem | undefined =>
+  journeyProblem(purchase) ??
+  termsProblem(purchase) ??
+  passengersProblem(purchase.passengers) ??
+  (purchase.corrects ? correctionProblem(purchase) : undefined) ??
+  (usesLinks(purchase) ? linksProblem(purchase) : undefined) ??
+  (purchase.external ? (purchase.currency ? TWO_PRICES : externalProblem(purchase.external)) : undefined);
+
+const TWO_PRICES: Problem = {
+  field: 'external',
+  message: 'must be absent if there are fares, because railkv then takes the payment',
+};
+
+export const confirmProblem = ({ order, external }: pb.Confirm): Problem | undefined =>
+  orderProblem(order) ?? (external ? externalProblem(external) : undefined);
+
+export const extensionProblem = ({ order, holdMs }: pb.ExtendHold): Problem | undefined =>
+  orderProblem(order) ?? countProblem('hold_ms', holdMs, 1, HOLD_MS_MAX);
+
+const correctionProblem = (purchase: pb.Purchase): Problem | undefined =>
+  usesLinks(purchase)
+    ? { field: 'corrects', message: 'must be empty if the order has links or waits for seats' }
+    : requestIdProblem('corrects', purchase.corrects);
+
+const termsProblem = (purchase: pb.Purchase): Problem | undefined =>
+  countProblem('hold_ms', purchase.holdMs, 0, HOLD_MS_MAX) ?? priceProblem(purchase);
+
+/** The remaining checks for a purchase whose journey and names are known to be valid. */
+export function partyProblem(purchase: pb.Purchase): Problem | undefined {
+  const { passengers, holdMs, currency } = purchase;
+  if (holdMs || currency) {
+    const problem = termsProblem(purchase);
+    if (problem !== undefined) return problem;
+  }
+  return passengers.length > 1 ? passengersProblem(passengers) : undefined;
+}
+
+export function refundProblem(refund: pb.Refund): Problem | undefined {
+  const passengers = refund.passengerIds;
+  if (passengers.length > PASSENGERS_MAX || repeats(passengers))
+    return { field: 'passenger_ids', message: `must be at most ${PASSENGERS_MAX}, each once` };
+  for (const [at, passenger] of passengers.entries()) {
+    const problem = nameProblem(`passenger_ids[${at}]`, passenger);
+    if (problem !== undefined) return problem;
+  }
+  return orderProblem(refund.order) ?? (refund.waiver ? nameProblem('waiver', refund.waiver) : undefined);
+}
+
+export function outcomeProblem(asked: pb.GetOutcome): Problem | undefined {
+  const problem =
+    requestIdProblem('asked_request_id', asked.askedRequestId) ??
+    countProblem('asked_not_after_ms', asked.askedNotAfterMs, 0, Number.MAX_SAFE_INTEGER);
+  if (problem !== undefined) return problem;
+  if (asked.run && asked.key) return { field: 'key', message: 'must be empty when a run is named' };
+  return asked.run ? runProblem('run', asked.run) : keyProblem(asked.key);
+}
