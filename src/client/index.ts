@@ -68,3 +68,4 @@ export async function connect(options: ConnectOptions & SecurityOptions): Promis
   const transport = new TranslatingTransport(new GrpcTransport(options), env.clock, options);
   return traced(await connectOver(transport, env, options));
 }
+export type { SourceChange } from '../rules/trains/source-record.js';

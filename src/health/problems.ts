@@ -54,6 +54,7 @@ const NOTES: readonly string[] = [
   'room-misses-opening',
   'room-after-departure',
   'run-suspended',
+  'timetable-note',
   'fares-missing',
   'fares-differ',
   'credential-note',

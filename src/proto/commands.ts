@@ -175,6 +175,8 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   setRunning: { ...BY_RAILWAY, does: 'report delays' },
   setBlock: { ...BY_RAILWAY, does: 'block and release seats' },
   suspend: { ...BY_RAILWAY, does: 'suspend and resume trains' },
+  reportSource: { ...BY_RAILWAY, does: 'import timetables' },
+  resolveSource: { ...BY_RAILWAY, does: 'decide between a run and its timetable' },
   checked: {
     ...ON_RUN,
     roles: STAFF,

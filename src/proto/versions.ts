@@ -52,7 +52,7 @@ const PROTOCOL = 7;
  * - 23: the format of level 32. It has the rules of `ROW_LEVEL_32`, which concern notifications, retention, request ids and answers,
  *   and `keepsChecksUndone`. A hold can be extended, an order can have its seller's own reference and amount, a run can have a source,
  *   and one command can delete a page of plain keys.
- * - 24: the format of level 33. The group writes its marker row.
+ * - 24: the format of level 33. A run records what its source last said, and is off sale while a change of that is not applied.
  *
  * Every release writes format 1 for timers and digest points, and 2 or 10 for splits, so these numbers also name a kind of entry.
  */
@@ -232,6 +232,8 @@ export const LEVEL_OF = {
   orderedRequests: 27,
   lastAckQuorumWins: 30,
   undoneRequestsStay: 30,
+  /** A run records what its source last said. */
+  sources: 33,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -1,18 +1,23 @@
 /** Tests importing and following a feed that changes, against whole nodes in the simulator. */
+
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { followOptions } from '../../src/cli/commands/timetable/follow.js';
 import { FakeTerminal, fakeClient, runWith } from '../../src/cli/testing/fakes.js';
-import { RailkvError, type RunKey, type TicketsApi } from '../../src/client/index.js';
+import { type Amendment, RailkvError, type RunKey, type TicketsApi } from '../../src/client/index.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
+import { outdatedRunProblems } from '../../src/health/sales/outdated-runs.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { STABLE_FOR_MS } from '../../src/railway/timetable/amend/cancellation-limit.js';
+import { applyChanges, previewChanges } from '../../src/railway/timetable/amend/run-changes.js';
 import { type FollowOptions, TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
 import { releaseFollowers } from '../../src/railway/timetable/follow/restore-hold.js';
 import { stopTimes, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { DAY_MS } from '../../src/rules/dates.js';
+import { SKIPPED_REASON } from '../../src/rules/trains/source-record.js';
+import * as contradictions from '../../src/store/tickets/commands/validation/plan-contradictions.js';
 import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
@@ -50,6 +55,9 @@ function selfDriving(api: TicketsApi): TicketsApi {
     'cancelRun',
     'previewAmend',
     'previewCancelRun',
+    'reportSource',
+    'resolveRun',
+    'search',
   ] as const;
   const calls = names.map((name) => [
     name,
@@ -149,7 +157,7 @@ describe('timetable import', () => {
     expect(await importJson('--layout', layout)).toMatchObject({ alreadyThere: TRAINS });
   });
 
-  it('never undoes the work of staff, and reports it if the feed has changed that run too', async () => {
+  it('never undoes the work of staff, also if the feed changes another part of that run', async () => {
     await importFeed();
     setTrains({ 3: LATE_AT_D });
     await importFeed(AMEND);
@@ -159,9 +167,8 @@ describe('timetable import', () => {
     const overridden = [1, 2, 3].map((n) => `west ICE${n} ${DATE}`);
     expect(await importJson(...AMEND)).toMatchObject({ overridden, amend: { changes: [], skipped: [] } });
     setTrains({ 1: LATE_AT_D, 3: LATE_AT_D });
-    const ran = await importFeed(AMEND);
-    expect([ran.code, ran.stdout]).toEqual([EXIT.refused, expect.stringContaining('amend it by hand')]);
-    expect((await read(1)).planVersion).toBe(2);
+    expect((await importFeed(AMEND)).code).toBe(EXIT.ok);
+    expect(await read(1)).toMatchObject({ planVersion: 3, coaches: { length: 3 } });
   });
 
   it('reports no conflict with the work of staff if the feed has only renamed a station', async () => {
@@ -324,5 +331,218 @@ describe('timetable follow', () => {
       expect.stringMatching(/^30000 .*no node responds/),
       'published 57',
     ]);
+  });
+});
+
+describe('a run that contradicts its feed', () => {
+  const outcomeOf = (n: number, to = 'B') =>
+    buy(n, to).then(
+      ({ state }) => state,
+      ({ reason }: RailkvError) => reason,
+    );
+  const byStaff = async (n: number, change: Partial<Amendment>) =>
+    tickets.amend({ run: key(n), baseVersion: (await read(n)).planVersion, reason: 'Defect', ...change });
+  const shifted = async (n: number, byS: number) => ({
+    stops: (await read(n)).stops.map((stop, at) =>
+      at === 1 ? { ...stop, arrivalS: stop.arrivalS + byS, departureS: stop.departureS + byS } : stop,
+    ),
+  });
+  const addCoach = async (n: number) =>
+    byStaff(n, { addCoaches: [{ ...(await read(n)).coaches[0]!, number: 77 }] });
+  const problems = async () =>
+    outdatedRunProblems(
+      await Array.fromAsync(tickets.runs('west', { outdated: true, read: 'linearizable' })),
+      nowMs,
+      true,
+    );
+  const resolve = (n: number, keep: string) =>
+    runWith(['run', 'resolve', '--line', 'west', '--train', `ICE${n}`, '--date', DATE, '--keep', keep], {
+      tickets,
+    });
+  const follower = (amends = false) =>
+    new TimetableFollower({
+      ...followOptions(feed, { days: '3', every: '1h', layout: LAYOUT }),
+      amends,
+      settleMs: 0,
+      client: async () => fakeClient({ tickets, kv: memoryKv() }),
+      clock: { nowMs: () => nowMs, wait: async () => undefined },
+    });
+  beforeEach(() => importFeed());
+
+  it('is off sale without --amend, in searches and after a restart, until the feed takes the change back', async () => {
+    await tickets.setSale(key(2), false);
+    setTrains({ 1: [], 2: LATE_AT_D, 3: LATE_AT_D });
+    expect((await importFeed(['--dry-run', '--cluster', 'n1:7200'])).code).toBe(EXIT.refused);
+    expect(await outcomeOf(1, 'D')).toBe('sold');
+    expect((await importFeed()).code).toBe(EXIT.refused);
+    await cluster.run(60_000);
+    for (const node of cluster.live()) node.kill();
+    await Promise.all(cluster.nodes.map((node) => cluster.finish(node.start())));
+    expect([await outcomeOf(1), await outcomeOf(3), await outcomeOf(4)]).toEqual([
+      'SALE_CLOSED',
+      'SALE_CLOSED',
+      'sold',
+    ]);
+    const { offers } = await tickets.search({ from: 'K', to: 'B', date: DATE, read: 'linearizable' });
+    expect(
+      offers
+        .filter(({ open }) => !open)
+        .map(({ run }) => run.train)
+        .sort(),
+    ).toEqual(['ICE1', 'ICE2', 'ICE3']);
+    expect(await read(1)).toMatchObject({ planVersion: 1, sourceChange: 'missing' });
+    expect(await problems()).toMatchObject([
+      { kind: 'runs-off-sale', message: expect.stringContaining('3 trains') },
+    ]);
+    setTrains();
+    expect((await importFeed()).code).toBe(EXIT.ok);
+    expect([await outcomeOf(1), await outcomeOf(2), await outcomeOf(3)]).toEqual([
+      'sold',
+      'SALE_CLOSED',
+      'sold',
+    ]);
+    expect(await problems()).toEqual([]);
+  });
+
+  it('takes each new timetable, and keeps the coach that staff have added in between', async () => {
+    setTrains({ 1: LATE_AT_D });
+    await importFeed(AMEND);
+    await addCoach(1);
+    expect((await importFeed()).code).toBe(EXIT.ok);
+    setTrains();
+    expect((await importFeed(AMEND)).code).toBe(EXIT.ok);
+    const { stops, coaches, open } = await read(1);
+    expect([stops[1]?.departureS, coaches.at(-1)?.number, open]).toEqual([30_120, 77, true]);
+  });
+
+  it('ends a conflict when staff agree with the feed, or a person chooses either side', async () => {
+    for (const n of [1, 2, 3]) await byStaff(n, await shifted(n, 60));
+    setTrains({ 1: LATE_AT_D, 2: LATE_AT_D, 3: LATE_AT_D });
+    expect((await importFeed(AMEND)).code).toBe(EXIT.refused);
+    expect(await outcomeOf(1)).toBe('SALE_CLOSED');
+    expect((await problems())[0]?.next).toContain('--keep timetable');
+    await byStaff(1, await shifted(1, 540));
+    await resolve(2, 'run');
+    await resolve(3, 'timetable');
+    expect([await outcomeOf(1), await outcomeOf(2), await outcomeOf(3)]).toEqual([
+      'sold',
+      'sold',
+      'SALE_CLOSED',
+    ]);
+    expect((await importFeed(AMEND)).code).toBe(EXIT.ok);
+    expect([(await read(2)).stops[1]?.departureS, (await read(3)).stops[1]?.departureS]).toEqual([
+      30_180, 30_720,
+    ]);
+    setTrains({ 1: LATE_AT_D, 2: WITHOUT_D, 3: LATE_AT_D });
+    expect(await importJson(...AMEND)).toMatchObject({ conflicts: [key(2)] });
+  });
+
+  it('sells a dropped train that a person keeps, and --amend does not cancel it', async () => {
+    setTrains({ 1: [] });
+    await importFeed();
+    await resolve(1, 'run');
+    expect((await importFeed(AMEND)).code).toBe(EXIT.ok);
+    expect(await outcomeOf(1)).toBe('sold');
+  });
+
+  it('does not count a stop that a realtime feed has dropped as a change by staff', async () => {
+    await byStaff(1, { stops: (await read(1)).stops.toSpliced(1, 1), reason: SKIPPED_REASON });
+    expect(await importJson(...AMEND)).toMatchObject({ offSale: [], amend: { changes: [] } });
+    setTrains({ 1: LATE_AT_D });
+    expect(await importJson(...AMEND)).toMatchObject({
+      conflicts: [],
+      amend: { changes: [{ run: key(1) }] },
+    });
+  });
+
+  it('stays on sale if it has another source or none, or if the feed lacks most trains', async () => {
+    const plan = await read(1);
+    for (const [n, source] of [
+      [31, 'night'],
+      [32, ''],
+    ] as const)
+      await tickets.publish({
+        ...plan,
+        run: key(n),
+        source,
+        dayStartMs: plan.dayStartMs,
+        stops: plan.stops.map((stop) => ({
+          ...stop,
+          arrivalS: stop.arrivalS + 600 * n,
+          departureS: stop.departureS + 600 * n,
+        })),
+      });
+    expect(await importJson()).toMatchObject({ offSale: [], withoutSource: [key(32)] });
+    setTrains({ ...Object.fromEntries(Array.from({ length: 11 }, (_, at) => [at + 1, []])), 12: LATE_AT_D });
+    const { code, stdout } = await importFeed();
+    expect([code, stdout]).toEqual([EXIT.refused, expect.stringContaining('12 runs left on sale')]);
+    for (const n of [1, 12, 31, 32]) expect(await outcomeOf(n)).toBe('sold');
+  });
+
+  it('gets only its harmless changes from a follower without --amend', async () => {
+    await buy(1, 'D');
+    await buy(2, 'D');
+    await buy(3, 'B');
+    setTrains({ 1: LATE_AT_D, 2: WITHOUT_D, 3: WITHOUT_D, 4: [] });
+    const following = follower();
+    const states = async () =>
+      Promise.all([1, 2, 3, 4].map(async (n) => (await read(n)).sourceChange ?? (await read(n)).planVersion));
+    await following.round();
+    expect(await states()).toEqual(['changed', 'changed', 'changed', 'missing']);
+    nowMs += STABLE_FOR_MS;
+    await following.round();
+    expect(await states()).toEqual([2, 'changed', 2, 'missing']);
+  });
+
+  it('refuses a previewed change if the run has been on sale since', async () => {
+    setTrains({ 1: WITHOUT_D });
+    const previewed = await previewChanges(fakeClient({ tickets }), (await follower().round()).tally, nowMs);
+    setTrains();
+    await importFeed();
+    await buy(1, 'D');
+    setTrains({ 1: WITHOUT_D });
+    await importFeed();
+    const { skipped } = await applyChanges(fakeClient({ tickets }), previewed.changes, nowMs);
+    expect(skipped).toMatchObject([{ run: key(1), why: expect.stringContaining('PLAN_CHANGED') }]);
+  });
+
+  it('takes new labels without an amendment, also after a change by staff', async () => {
+    await addCoach(2);
+    const trips = readFileSync(join(feed, 'trips.txt'), 'utf8').trim().split('\n');
+    writeFileSync(
+      join(feed, 'trips.txt'),
+      trips.map((row, at) => `${row},${at === 0 ? 'trip_headsign' : 'Airport'}\n`).join(''),
+    );
+    expect(await importJson()).toMatchObject({ alreadyThere: TRAINS - 1, offSale: [] });
+    expect([(await read(1)).planVersion, (await read(2)).planVersion]).toEqual([1, 2]);
+    for (const n of [1, 2]) expect(await buy(n, 'B')).toMatchObject({ headsign: 'Airport' });
+  });
+
+  it('keeps its local times when the rules of its zone change', async () => {
+    const { dayStartMs } = await read(1);
+    const order = await buy(1, 'B');
+    // No leader accepts a wrong start of the day, so the test moves it behind the leader's check.
+    const check = vi.spyOn(contradictions, 'planContradiction').mockReturnValue(undefined);
+    await tickets.reportSource({
+      run: key(1),
+      source: 'timetable',
+      adopt: false,
+      plan: { ...(await read(1)), dayStartMs: dayStartMs - 3_600_000 },
+    });
+    check.mockRestore();
+    expect(await problems()).toMatchObject([
+      { kind: 'runs-shifted', message: expect.stringContaining('60 minutes too early') },
+    ]);
+    expect((await importFeed()).code).toBe(EXIT.ok);
+    expect(await read(1)).toMatchObject({ dayStartMs, planVersion: 1, open: true });
+    expect([order.state, await problems()]).toEqual(['sold', []]);
+    await expect(
+      tickets.reportSource({
+        run: key(1),
+        source: 'timetable',
+        adopt: false,
+        plan: { ...(await read(1)), dayStartMs: dayStartMs + 3_600_000 },
+      }),
+    ).rejects.toThrow('different time zone data');
   });
 });

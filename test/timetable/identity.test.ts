@@ -475,7 +475,7 @@ it('reports a run that could not be amended, until an import of its date skips n
     await recordUnamended(
       railway.client,
       tally,
-      reasons.map((why) => ({ run, why })),
+      { changes: [], skipped: reasons.map((why) => ({ run, why })) },
       DEFAULTS.nowMs,
     );
     return unamendedProblems(await findAmbiguous(railway.client, DEFAULTS.nowMs, {}, UNAMENDED_KEYS));

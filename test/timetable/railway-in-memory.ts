@@ -104,7 +104,9 @@ export class RailwayInMemory {
         this.runs.set(describeRunKey(plan.run), plan as RunPlan);
         return {};
       },
-      run: async (run) => ({ ...this.runs.get(describeRunKey(run)), open: true }) as RunDetail,
+      run: async (run) =>
+        ({ ...this.runs.get(describeRunKey(run)), open: true, inventory: [] }) as unknown as RunDetail,
+      reportSource: async () => ({}),
       previewCancelRun: async () => ({ planVersion: 1 }) as AmendmentPreview,
       runs: (line, { date } = {}) =>
         each(

@@ -36,16 +36,20 @@ function addSetSale(sale: Command, cli: Cli, name: string, description: string, 
       checkDate(values.date);
       const client = await invocation.client();
       const { run, title, json } = await findRun(client, values, invocation);
-      const isSuspended = open && (await client.tickets.run(run, invocation.call)).suspension !== undefined;
+      const detail = open ? await client.tickets.run(run, invocation.call) : undefined;
       const { replayed } = await settled(
         client.tickets.setSale(run, open, { ...invocation.call, ...requestIdOf(values) }),
       );
       const state = open ? 'open' : 'closed';
-      const suspended = isSuspended
-        ? `, but the train is suspended and sells nothing until you resume it: railkv run resume --train ${shellWord(run.train)} --date ${run.date}`
+      const flags = `--train ${shellWord(run.train)} --date ${run.date}`;
+      const suspended = detail?.suspension
+        ? `, but the train is suspended and sells nothing until you resume it: railkv run resume ${flags}`
+        : '';
+      const outdated = detail?.sourceChange
+        ? `, but its timetable has changed, and it sells nothing until you import with --amend or keep the run: railkv run resolve ${flags} --keep run`
         : '';
       return {
-        human: `sale of ${title} ${replayed ? 'was set to' : 'is'} ${state}${suspended}\n`,
+        human: `sale of ${title} ${replayed ? 'was set to' : 'is'} ${state}${suspended || outdated}\n`,
         json: { ...json, open },
         replayed,
       };

@@ -90,6 +90,7 @@ export class RunReads {
    * @param options.cancelled Lists only the cancelled runs.
    * @param options.lastDates Lists only this many last dates of each of the line's groups.
    * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
+   * @param options.outdated Like `suspended`, but also lists the runs with `sourceChange` or `dayStartErrorMs`.
    * @throws RailkvError LINE_NOT_FOUND.
    */
   async *runs(
@@ -97,6 +98,7 @@ export class RunReads {
     options: ReadCallOptions & {
       readonly date?: string;
       readonly suspended?: boolean;
+      readonly outdated?: boolean;
       readonly cancelled?: boolean;
       readonly lastDates?: number;
       readonly nearDate?: string;
@@ -120,7 +122,8 @@ export class RunReads {
           ...read,
           line,
           date: options.date ?? '',
-          onlySuspended: options.suspended ?? false,
+          onlySuspended: (options.suspended || options.outdated) ?? false,
+          orOutdated: options.outdated ?? false,
           onlyCancelled: options.cancelled ?? false,
           lastDates: options.lastDates ?? 0,
           nearDate: options.nearDate ?? '',

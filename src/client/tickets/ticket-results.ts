@@ -7,6 +7,8 @@ import { externalOf } from '../../rules/orders/external-sale.js';
 import { stationFromWire } from '../../rules/stations/stations.js';
 import { hashOfPlan } from '../../rules/trains/plan-hash.js';
 import { isInSaleWindow } from '../../rules/trains/sale-window.js';
+import { pendingChangeOf, type SourceRecord } from '../../rules/trains/source-record.js';
+import { sourceChangeIn, sourceRecordFrom } from '../../rules/trains/source-wire.js';
 import { labelsOf } from '../../rules/trains/stop-labels.js';
 import { dayStartMs as serviceDayStartMs } from '../../rules/zone-offsets.js';
 import type { AsOf } from '../call-options.js';
@@ -210,11 +212,17 @@ export function runDetailFrom(response: pb.GetRunResponse): RunDetail {
     open: response.open,
     planVersion: response.planVersion,
     ...amendedRunFrom(response),
+    ...(response.sourceRecord && sourceFrom(sourceRecordFrom(response.sourceRecord))),
     ...(response.delays && { delays: runDelaysFrom(response.delays) }),
     inventory: response.inventory.map(inventoryFrom),
     ...(response.blocks.length > 0 && { blocks: response.blocks.map(blockFrom) }),
     asOf: asOfFrom(response.asOf),
   };
+}
+
+function sourceFrom(sourceRecord: SourceRecord): Pick<RunDetail, 'sourceRecord' | 'sourceChange'> {
+  const sourceChange = pendingChangeOf(sourceRecord);
+  return { sourceRecord, ...(sourceChange && { sourceChange }) };
 }
 
 export function stopFrom(stop: pb.StopTime): StopTime {
@@ -267,6 +275,7 @@ function inventoryFrom(inventory: pb.ClassInventory): ClassInventory {
 }
 
 export function runSummaryFrom(run: pb.RunSummary): RunSummary {
+  const sourceChange = sourceChangeIn(run.sourceState);
   return {
     run: runKeyFrom(run.run),
     ...(run.trainName && { trainName: run.trainName }),
@@ -286,6 +295,10 @@ export function runSummaryFrom(run: pb.RunSummary): RunSummary {
     ...(run.cancelled && { cancelled: true }),
     ...(run.suspended && { suspended: true }),
     ...(run.suspensionLifted && { suspensionLifted: true }),
+    ...(sourceChange && { sourceChange }),
+    ...(run.sourceState && { isAgreed: run.sourceState === pb.SourceState.SOURCE_STATE_AGREED }),
+    ...(run.labelsHash && { labelsHash: run.labelsHash }),
+    ...(run.dayStartErrorMs && { dayStartErrorMs: run.dayStartErrorMs }),
     ...(run.empty && { empty: { stops: run.empty.stops.map(stopFrom), seats: run.empty.seats } }),
   };
 }
@@ -367,6 +380,7 @@ export const amendFrom = (amendment: Amendment): pb.Amend.$Properties => ({
   removeCoaches: [...(amendment.removeCoaches ?? [])],
   addCoaches: (amendment.addCoaches ?? []).map(coachToWire),
   ...sinceToWire(amendment.sinceMs),
+  ...(amendment.sourceRevision && { sourceRevision: amendment.sourceRevision }),
 });
 
 export const cancellationFrom = ({

@@ -9,6 +9,7 @@ import {
   LINES_PER_GROUP_MAX,
   UNSHARED_LINES_MAX,
 } from '../../rules/cluster/placement-limits.js';
+import { invalidArgument } from '../arguments.js';
 import type { BuyerOption, CallOptions, CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ResultMapping } from '../delivery/commands.js';
 import { runSubject } from '../delivery/unknown-outcome.js';
@@ -235,6 +236,44 @@ export class Tickets extends TicketSales {
   ): Promise<Replayable> {
     const { ACTION_LIFT, ACTION_RESUME } = pb.Suspend.Action;
     return await this.#suspend(run, { action: options.lift ? ACTION_LIFT : ACTION_RESUME }, options);
+  }
+
+  /**
+   * Records what a timetable says about a published run, which takes the run off sale while it differs. The role is `railway`.
+   * @param report.plan Undefined if the timetable does not have the run.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD below cluster level 33.
+   * @internal
+   */
+  async reportSource(
+    report: {
+      readonly run: RunKey;
+      readonly source: string;
+      readonly plan: NewRunPlan | undefined;
+      readonly adopt: boolean;
+    },
+    options: CommandOptions = {},
+  ): Promise<Replayable> {
+    const { run, source, plan, adopt } = report;
+    const { line, train, date } = run;
+    const reportSource = { run: { line, train, date }, source, adopt, plan: plan ? publishFrom(plan) : null };
+    return await this.commands.execute(runSubject(run), { reportSource }, options, NO_RESULT);
+  }
+
+  /**
+   * Decides about a run that has a `sourceChange`. Keeping the `run` puts it on sale as it is, until its timetable changes again. Keeping
+   * the `timetable` lets the next import replace the changes by staff. The call changes nothing if the run has no `sourceChange`.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD below cluster level 33.
+   */
+  async resolveRun(
+    run: RunKey,
+    keep: 'run' | 'timetable',
+    options: CommandOptions = {},
+  ): Promise<Replayable> {
+    if (keep !== 'run' && keep !== 'timetable')
+      throw invalidArgument('keep', `keep is ${JSON.stringify(keep)}: pass 'run' or 'timetable'`);
+    const { line, train, date } = run;
+    const resolveSource = { run: { line, train, date }, keepRun: keep === 'run' };
+    return await this.commands.execute(runSubject(run), { resolveSource }, options, NO_RESULT);
   }
 
   async #suspend(run: RunKey, fields: pb.Suspend.$Properties, options: CommandOptions): Promise<Replayable> {

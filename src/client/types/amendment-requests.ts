@@ -25,6 +25,11 @@ export interface Amendment {
   /** The names of blocks that end with the amendment, so that displaced passengers get their seats before waiters and other buyers. */
   readonly releaseBlocks?: readonly string[];
   /**
+   * Refuses the amendment unless the run has been off sale since its source record had this revision.
+   * @internal
+   */
+  readonly sourceRevision?: number;
+  /**
    * When the change took effect, in milliseconds since the epoch. Tickets whose journeys had ended by that time are not changed.
    * It defaults to now, but dropping a stop needs it once the run is due to have left.
    */

@@ -1,6 +1,7 @@
 /** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
 
 import type { ORDER_STATES } from '../../proto/order-limits.js';
+import type { SourceChange, SourceRecord } from '../../rules/trains/source-record.js';
 import type { AsOf, ReadCallOptions } from '../call-options.js';
 import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from './amendment-types.js';
 import type { Station, StationLines } from './catalogue-types.js';
@@ -440,7 +441,7 @@ export interface RunDetail extends RunPlan {
   /** The blocks and quotas, oldest first. Absent if there are none. */
   readonly blocks?: readonly SeatBlock[];
   /**
-   * False if the sale was closed with `setSale` or the run is cancelled or suspended. The opening and closing times in the field `sale` do not affect
+   * False if the sale was closed with `setSale` or the run is cancelled, is suspended or has a `sourceChange`. The opening and closing times in the field `sale` do not affect
    * it, so it can be true while tickets are not on sale.
    */
   readonly open: boolean;
@@ -460,6 +461,10 @@ export interface RunDetail extends RunPlan {
   readonly delays?: RunDelays;
   /** Present while the run is suspended. */
   readonly suspension?: Suspension;
+  /** Present while the run is off sale because it contradicts its timetable. */
+  readonly sourceChange?: SourceChange;
+  /** @internal */
+  readonly sourceRecord?: SourceRecord;
   /** Present if a person has lifted a suspension that its source has not taken back. */
   readonly suspensionLifted?: true;
   /** The seat counts of each class. */
@@ -504,6 +509,17 @@ export interface RunSummary {
   readonly cancelled?: true;
   /** Present while the run is suspended. */
   readonly suspended?: true;
+  /** Present while the run is off sale because it contradicts its timetable. */
+  readonly sourceChange?: SourceChange;
+  /**
+   * Whether the run has no change by staff and no pending change. Absent if the run has no stored record of its source.
+   * @internal
+   */
+  readonly isAgreed?: boolean;
+  /** @internal */
+  readonly labelsHash?: string;
+  /** How much later the run's day starts than its time zone says, after the zone's rules have changed. An import repairs that. */
+  readonly dayStartErrorMs?: number;
   /** Present if a person has lifted a suspension that its source has not taken back. */
   readonly suspensionLifted?: true;
   /**

@@ -131,7 +131,18 @@ function subjectOf(command: pb.Command): string {
 }
 
 /** @returns what an administrative command does to its run, with a leading space; empty for other commands */
-function detailOf({ setBlock, setSale, setRunning, amend, suspend, undoCheck }: pb.Command): string {
+function detailOf({
+  setBlock,
+  setSale,
+  setRunning,
+  amend,
+  suspend,
+  undoCheck,
+  reportSource,
+  resolveSource,
+}: pb.Command): string {
+  if (reportSource) return ` ${reportSource.plan ? 'in' : 'missing from'} ${reportSource.source}`;
+  if (resolveSource) return resolveSource.keepRun ? ' kept' : ' left to its source';
   if (undoCheck) return ` of ${undoCheck.buyer}: ${undoCheck.reason}`;
   if (suspend)
     return [' invalid', ` suspended: ${suspend.reason}`, ' resumed', ' lifted'][suspend.action] ?? '';

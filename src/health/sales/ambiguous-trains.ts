@@ -58,7 +58,7 @@ export function unamendedProblems(records: readonly AmbiguousTrains[] = []): Pro
   return records.slice(0, 1).map(({ example }) => ({
     kind: 'runs-unamended',
     subject: 'timetable',
-    message: `the feed has changed ${plural(count, 'run')} that could not be amended, so the old timetable is still on sale. For example, ${example}`,
+    message: `the feed has changed ${plural(count, 'run')} that could be neither amended nor taken off sale, so the old timetable is still on sale. For example, ${example}`,
     next: 'use railkv run amend or railkv run cancel, and then repeat railkv timetable import FEED --from today --days N --amend, which lists the others',
   }));
 }

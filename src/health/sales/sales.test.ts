@@ -109,7 +109,7 @@ describe('an additional check of the timetable', () => {
         async *runs(line, options) {
           onListing(options);
           for await (const run of runs(line))
-            yield options?.suspended ? { ...run, suspended: true as const } : run;
+            yield options?.outdated ? { ...run, suspended: true as const } : run;
         },
       },
     });
@@ -131,7 +131,7 @@ describe('an additional check of the timetable', () => {
   });
 
   it('is reported if its failure may hide a problem', async () => {
-    expect(await kindsOf(apisWith((options) => options?.suspended && busy()))).toEqual(['search-failed']);
+    expect(await kindsOf(apisWith((options) => options?.outdated && busy()))).toEqual(['search-failed']);
   });
 
   it('compares the rooms again only after five minutes, or when a room has changed', async () => {
@@ -407,7 +407,7 @@ describe('the first line of status', () => {
   it('keeps a known outage if a later check fails', async () => {
     const apis = apisOf({
       fare: null,
-      tickets: { runs: (line, options) => (options?.suspended ? busy() : runs(line)) },
+      tickets: { runs: (line, options) => (options?.outdated ? busy() : runs(line)) },
     });
     const nodeStatus = async (node: string) => ({
       ...(await apis.cluster!.nodeStatus!(node)),

@@ -1,6 +1,7 @@
 /** Finds the reasons, other than failed nodes, why passengers cannot buy: a missing service, or a timetable with nothing on sale. */
 
 import { type Line, type RailkvClient, RailkvError, type RunSummary } from '../../client/index.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import {
   type AmbiguousTrains,
   SHARED_SEATS_KEYS,
@@ -33,9 +34,10 @@ import {
   unamendedProblems,
 } from './ambiguous-trains.js';
 import { type Blocker, type Finding, findBlocker } from './on-sale.js';
+import { outdatedRunProblems } from './outdated-runs.js';
 import { RoomCheck } from './room-openings.js';
 import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
-import { findSuspended, suspensionProblems } from './suspended-runs.js';
+import { findUnsettled, suspensionProblems } from './suspended-runs.js';
 
 export interface SalesView extends OutboxView {
   /** Undefined if the lines could not be read. */
@@ -55,7 +57,7 @@ export interface SalesView extends OutboxView {
   /** The runs that have the same coaches as another portion of their train. */
   readonly sharedSeats?: readonly AmbiguousTrains[];
   /** The runs with an unconfirmed cancellation. */
-  readonly suspended?: readonly RunSummary[];
+  readonly unsettled?: readonly RunSummary[];
   /** The notes about waiting rooms that do not fit the timetable. */
   readonly roomNotes?: readonly Problem[];
   /** The periodic jobs of the deployment. */
@@ -113,8 +115,8 @@ export async function viewSales(
     const roomNotes = settings === undefined ? [] : await roomCheck.notes(client, settings.rooms, timetable);
     known = { ...known, emptyDates, roomNotes, ambiguous, unamended, sharedSeats };
     // A failure of this listing is reported, because it may hide passengers who wait for a refund.
-    const suspended = await findSuspended(client, lines, call);
-    return { ...known, lines, suspended };
+    const unsettled = await findUnsettled(client, lines, call);
+    return { ...known, lines, unsettled };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return { ...known, lines, failure: error };
@@ -128,6 +130,7 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
   kind === 'nothing-on-sale' ||
   kind === 'window-short' ||
   kind === 'run-suspended' ||
+  kind === 'timetable-note' ||
   kind === 'room-misses-opening' ||
   kind === 'room-after-departure';
 
@@ -143,7 +146,12 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...ambiguousProblems(view.ambiguous),
   ...unamendedProblems(view.unamended),
   ...sharedSeatProblems(view.sharedSeats),
-  ...suspensionProblems(view.suspended ?? [], clusterTimeMs(view)),
+  ...suspensionProblems(view.unsettled ?? [], clusterTimeMs(view)),
+  ...outdatedRunProblems(
+    view.unsettled ?? [],
+    clusterTimeMs(view),
+    view.nodes.some(({ status }) => status !== undefined && status.clusterLevel >= LEVEL_OF.sources),
+  ),
 ];
 
 /** Adds the nodes' stop of sales after a restore, unless a service already reports it. */

@@ -1,4 +1,4 @@
-/** Finds the runs that a realtime feed has suspended, and whose cancellation is neither confirmed nor taken back. */
+/** Finds the runs that wait for a decision or an import, and reports those whose cancellation is neither confirmed nor taken back. */
 import type { CallOptions, Line, RailkvClient, RunSummary } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
@@ -13,22 +13,23 @@ const OVERDUE_MS = 3_600_000;
 const READS_IN_FLIGHT = 16;
 const NAMED_MAX = 5;
 
-/** @throws RailkvError if a read fails. */
-export async function findSuspended(
+/** Returns the runs that are suspended or contradict their timetable or time zone. @throws RailkvError if a read fails. */
+export async function findUnsettled(
   client: RailkvClient,
   lines: readonly Line[],
   call: CallOptions,
 ): Promise<RunSummary[]> {
   const found: RunSummary[] = [];
   await inParallel(lines, READS_IN_FLIGHT, async ({ line }) => {
-    for await (const run of client.tickets.runs(line, { ...call, suspended: true }))
-      if (run.suspended) found.push(run);
+    for await (const run of client.tickets.runs(line, { ...call, outdated: true }))
+      if (run.suspended || run.sourceChange || run.dayStartErrorMs) found.push(run);
   });
   return found.sort((a, b) => a.departureMs - b.departureMs || compareText(a.run.train, b.run.train));
 }
 
 /** A suspension is only a note while its train is still due. Later it is a problem, because its passengers wait for their money. */
-export function suspensionProblems(runs: readonly RunSummary[], nowMs: number): Problem[] {
+export function suspensionProblems(unsettled: readonly RunSummary[], nowMs: number): Problem[] {
+  const runs = unsettled.filter(({ suspended }) => suspended);
   const isOverdue = ({ arrivalMs, arrivalDelayS }: RunSummary): boolean =>
     nowMs >= expectedMs(arrivalMs, arrivalDelayS) + OVERDUE_MS;
   return [
@@ -45,18 +46,21 @@ export function suspensionProblems(runs: readonly RunSummary[], nowMs: number): 
   ];
 }
 
+export function nameRuns(runs: readonly RunSummary[]): string {
+  const names = runs.slice(0, NAMED_MAX).map(({ run }) => `${run.train} on ${run.date}`);
+  return names.join(', ') + (runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '');
+}
+
 function problemOf(kind: Problem['kind'], runs: readonly RunSummary[], why: string): Problem[] {
   if (runs[0] === undefined) return [];
   const { run: first, fromTimezone = 'UTC', departureMs } = runs[0];
   const otherDay = dateIn(fromTimezone, departureMs) === first.date ? '' : ' --other-day';
-  const names = runs.slice(0, NAMED_MAX).map(({ run }) => `${run.train} on ${run.date}`);
-  const more = runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '';
   const flags = `--train ${shellWord(first.train)} --date ${first.date} --line ${shellWord(first.line)}`;
   return [
     {
       kind,
       subject: 'timetable',
-      message: `${plural(runs.length, 'train')} ${runs.length === 1 ? 'is' : 'are'} suspended ${why}: ${names.join(', ')}${more}`,
+      message: `${plural(runs.length, 'train')} ${runs.length === 1 ? 'is' : 'are'} suspended ${why}: ${nameRuns(runs)}`,
       next: `to confirm a cancellation: railkv run cancel ${flags}${otherDay} --reason REASON; if the train runs: railkv run resume ${flags}`,
     },
   ];

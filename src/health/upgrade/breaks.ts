@@ -25,6 +25,11 @@ const ofCalls = (group: string, type: string, changes: readonly string[]): strin
   );
 
 export const BREAKS = {
+  'node-version': {
+    title: 'railkv and its SDK need Node.js 26.14 or later, in a build with Temporal.',
+    gain: 'Its checksums replace a native library, and local times are right when the clocks change.',
+    step: 'Before the upgrade, install the latest official Node.js 26 wherever railkv or its SDK runs. Release 0.10 runs on it too.',
+  },
   floor: {
     title:
       'A release before 0.10 upgrades with one stop, and its services and SDK are not supported beside 0.11.',
@@ -62,6 +67,18 @@ export const BREAKS = {
       'railkv.v1.Routed > level was removed',
       'railkv.v1.ServiceStatusResponse > free_alone was removed',
     ],
+  },
+  'runs-off-sale': {
+    title:
+      'An import takes a run off sale if the feed has changed or dropped it, and `timetable follow` applies harmless changes without `--amend`.',
+    gain: 'No ticket is sold for a train or a time that the feed does not have.',
+    step: 'Before the level rises to 33, import with `--amend --dry-run`, and apply or correct what it lists. Give a feed that only adds trains `--supplement`.',
+  },
+  'dry-run-exit': {
+    title:
+      'A dry run exits as its import would, and moving a passenger to another seat counts towards the limit of 5 %.',
+    gain: 'A pipeline that checks a feed first does not go on to publish a bad one.',
+    step: 'Let a script accept exit code 1 from `--dry-run`, and pass the number that the import prints as `--confirm-cancel`.',
   },
 } as const satisfies Record<string, Break>;
 

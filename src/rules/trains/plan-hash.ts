@@ -1,6 +1,7 @@
 /** The hash by which a publisher finds out whether a run has a given plan, without reading the run. It is part of the row format. */
 import { createHash } from 'node:crypto';
 import { pb } from '../../proto/index.js';
+import type { StopLabels } from './stop-labels.js';
 
 const HASH_DIGITS = 16;
 const NONE = pb.StopUse.STOP_USE_NONE;
@@ -38,6 +39,26 @@ export function hashOfPlan({ stops, coaches, dayStartMs, timezone }: pb.Publish.
     ]);
   const text = JSON.stringify([dayStartMs ?? 0, timezone ?? '', served, seats]);
   return contentHash(text);
+}
+
+/** The hashes of the parts that a source and staff can change independently. */
+export interface PartHashes {
+  readonly stops: string;
+  readonly coaches: string;
+}
+
+/** A renamed station changes no hash, because its former name stays an alias. Nor does the start of the day, which follows from the zone. */
+export const partHashesOf = ({ stops, coaches, timezone = null }: pb.Publish.$Properties): PartHashes => ({
+  stops: hashOfPlan({ stops: (stops ?? []).map((stop) => ({ ...stop, name: '' })), timezone }),
+  coaches: hashOfPlan({ coaches: coaches ?? null }),
+});
+
+/** Hashes the labels that follow a source without an amendment. It is empty if no stop has any. */
+export function labelsHashOf(stops: readonly (StopLabels & { readonly station: string })[]): string {
+  let text = '';
+  for (const { station, lineName = '', headsign = '', platform = '' } of stops)
+    if (lineName || headsign || platform) text += `${station}\0${lineName}\0${headsign}\0${platform}\0`;
+  return text && contentHash(text);
 }
 
 export const contentHash = (content: string | Uint8Array): string =>

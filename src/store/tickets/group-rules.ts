@@ -10,6 +10,7 @@ import {
   ROW_DISRUPTIONS,
   ROW_FACTS,
   ROW_LEVEL_32,
+  ROW_LEVEL_33,
   ROW_LIFE_CYCLE,
   ROW_PARTIES,
   ROW_TERMS,
@@ -83,6 +84,8 @@ const MARKER_OF = {
   listsRefundedTickets: ROW_LEVEL_32,
   /** An entry that expires holds writes no event rows. */
   omitsTimerEvents: ROW_LEVEL_32,
+  /** An amendment updates the record of what the run's source last said. */
+  recordsSources: ROW_LEVEL_33,
 };
 
 export type GroupRules = { readonly [Rule in keyof typeof MARKER_OF]: boolean };

@@ -155,6 +155,11 @@ export function refuseWith(reason: Reason, message: string, metadata: Record<str
 export const refuseCancelled = (why: string): Result =>
   refuseWith('RUN_CANCELLED', `this run is cancelled: ${why}`);
 
+export const refuseOutdated = (): Result =>
+  refuseWith('SALE_CLOSED', 'the sale is paused, because the timetable of this run has changed', {
+    timetableChanged: 'true',
+  });
+
 /** It reuses the reason SALE_CLOSED, because a released SDK would treat an unknown reason as an unknown outcome. */
 export const refuseSuspended = (why: string): Result =>
   refuseWith('SALE_CLOSED', `the sale is suspended, because this run is reported as cancelled: ${why}`, {

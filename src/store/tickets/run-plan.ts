@@ -207,6 +207,23 @@ export class RunPlan {
       : earlier.corrected(version, fields).amended(this.amendment);
   }
 
+  /** The same versions, with other labels on the present stops. */
+  relabelled(stops: readonly Stop[]): RunPlan {
+    const { earlier, amendment } = this;
+    if (earlier === undefined) return new RunPlan(new pb.Publish({ ...this.publish, stops: [...stops] }));
+    return amendment.stops.length > 0
+      ? earlier.amended(new pb.AmendmentRow({ ...amendment, stops: [...stops] }))
+      : earlier.relabelled(stops).amended(amendment);
+  }
+
+  /** The same versions, with their times counted from another instant. */
+  startingAt(dayStartMs: number): RunPlan {
+    return (
+      this.earlier?.startingAt(dayStartMs).amended(this.amendment) ??
+      new RunPlan(new pb.Publish({ ...this.publish, dayStartMs }))
+    );
+  }
+
   /** Whether any amendment after `version` passes a test, which gets the plans before and after that amendment. */
   someAmendment(version: number, test: (before: RunPlan, after: RunPlan) => boolean): boolean {
     const { earlier } = this;

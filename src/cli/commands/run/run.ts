@@ -7,6 +7,7 @@ import { addBackdate } from './backdate.js';
 import { addBlocks } from './block.js';
 import { addCancel } from './cancel.js';
 import { addDelay } from './delay.js';
+import { addResolve } from './resolve.js';
 import { addResume } from './resume.js';
 
 export function addRun(parent: Command, cli: Cli): void {
@@ -17,6 +18,7 @@ export function addRun(parent: Command, cli: Cli): void {
   addCancel(run, cli);
   addBackdate(run, cli);
   addResume(run, cli);
+  addResolve(run, cli);
   addBlocks(run, cli);
   addDelay(run, cli);
 }

@@ -32,9 +32,16 @@ export async function amendRuns(tally: Tally, consent: Consent, invocation: Invo
   const exceeded = await exceededDays(client.tickets, changes, tally.days);
   if (changes.length > 0) await askFirst(changes, exceeded, consent, invocation);
   const applied = await applyChanges(client, changes, invocation.terminal.now());
-  await recordUnamended(client, tally, [...skipped, ...applied.skipped], invocation.terminal.now());
-  return { changes: applied.changes, skipped: [...skipped, ...applied.skipped] };
+  const outcome = { changes: applied.changes, skipped: [...skipped, ...applied.skipped] };
+  await recordUnamended(client, tally, outcome, invocation.terminal.now());
+  return outcome;
 }
+
+export const coversLimit = (
+  { irreversibleCount }: Consent,
+  changes: readonly RunChange[],
+  exceeded: readonly DayLosses[],
+): boolean => exceeded.length === 0 || irreversibleCount === changes.filter(isIrreversible).length;
 
 /**
  * Asks for confirmation of the changes. --yes alone is not enough if they exceed the limit on cancelled runs per day, because a
@@ -43,12 +50,12 @@ export async function amendRuns(tally: Tally, consent: Consent, invocation: Invo
 async function askFirst(
   changes: readonly RunChange[],
   exceeded: readonly DayLosses[],
-  { yes, irreversibleCount }: Consent,
+  consent: Consent,
   invocation: Invocation,
 ): Promise<void> {
   const count = changes.filter(isIrreversible).length;
-  const isCovered = exceeded.length === 0 || irreversibleCount === count;
-  if (yes && isCovered) return;
+  const isCovered = coversLimit(consent, changes, exceeded);
+  if (consent.yes && isCovered) return;
   invocation.note(renderChanges(changes, 'to change'));
   const what = `this changes ${plural(changes.length, 'published run')}, and refunds cannot be undone`;
   if (isCovered) return await confirm(invocation, what);

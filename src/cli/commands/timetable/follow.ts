@@ -42,8 +42,9 @@ const EVERY_MS_MAX = 12 * 3_600_000;
 const NOTES = `It runs until it is stopped. Each round imports today and the next N days, and skips the runs that are already published, so it
 is safe to run two followers. If the feed is missing or invalid, or the cluster is unreachable, it reports that and tries again.
 With an opening time, the sale of a date opens N days before the departure. Sale times apply only to runs that are not published yet.
-With --amend, a change is applied once it has been in the feed for 30 minutes. If more than 5 % of a day's runs would be cancelled
-or lose orders, that day is left unchanged until a person confirms with railkv timetable import --amend.
+A run that the feed changes or drops goes off sale. Its change is applied once it has been in the feed for 30 minutes. Cancelling
+a run, ending an order or taking a passenger's seat needs --amend. If that concerns more than 5 % of a day's runs, they stay off
+sale until a person confirms with railkv timetable import --amend.
 The cancellations and skipped stops of a realtime feed need --amend too, and have the same limit. A skipped stop has the same waiting
 time. A cancelled train is suspended immediately, and refunded 30 minutes after its last arrival unless the feed takes that back.`;
 
@@ -63,7 +64,10 @@ export function addFollow(timetable: Command, cli: Cli) {
       'HTTP header for the realtime feed, with its value in a file or in env:VARIABLE (repeatable)',
       collect,
     )
-    .option('--amend', 'also amend and cancel published runs that differ from the feed, without asking')
+    .option(
+      '--amend',
+      'also cancel runs, end orders and move passengers if the feed requires it, without asking',
+    )
     .option(
       '--cancel-early',
       'refund a train once the realtime feed has cancelled it for 30 minutes, without suspending it first',

@@ -1,17 +1,18 @@
 /** Formats the results of an import as text and JSON, with the next step. */
 
 import type { RunKey } from '../../../client/index.js';
+import { DOUBTED } from '../../../railway/timetable/amend/unamended-record.js';
 import { describeAmbiguity } from '../../../railway/timetable/match/ambiguity-record.js';
 import {
   describeShared,
   needsAction,
   type SharedSeats,
 } from '../../../railway/timetable/match/portion-report.js';
-import { IMPORT_REASON } from '../../../railway/timetable/publish/plan-difference.js';
 import { describeRunKey } from '../../../railway/timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { SEPARATE_COACHES } from '../../../rules/trains/shared-seats.js';
+import { IMPORT_REASON } from '../../../rules/trains/source-record.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Json } from '../../output/json.js';
@@ -54,6 +55,8 @@ export function tallyJson(tally: Tally) {
     ...(tally.transfersLeftOut > 0 && { transfersLeftOut: tally.transfersLeftOut }),
     ...removedJson(tally.removed),
     cancelled: tally.cancelled.map((run) => ({ ...run })),
+    offSale: tally.offSale.map((run) => ({ ...run })),
+    conflicts: tally.conflicts.map((run) => ({ ...run })),
     withoutSource: tally.withoutSource.map((run) => ({ ...run })),
     ofOtherSources: [...tally.ofOtherSources],
     ambiguous: tally.ambiguous.map(({ run, candidates }) => ({
@@ -130,9 +133,35 @@ export const renderMatchesCancelled = ({ matchesCancelled }: Tally): string =>
     ),
   );
 
-export const renderDifferences = ({ otherPlan, cancelled }: Tally): string =>
-  renderRuns('already published with a different plan, and left unchanged', otherPlan) +
-  renderRuns('on sale that this timetable does not have on that date', cancelled.map(describeRunKey));
+export function renderDifferences({ otherPlan, cancelled, offSale, conflicts, doubted }: Tally): string {
+  const [stopped, undecided] = [offSale, conflicts].map((runs) => new Set(runs.map(describeRunKey)));
+  const missing = cancelled.map(describeRunKey);
+  const isOnSale = (name: string): boolean => !stopped?.has(name);
+  const isWaiting = (name: string): boolean => !isOnSale(name) && !undecided?.has(name);
+  return [
+    renderRuns('off sale, because the timetable has changed', otherPlan.filter(isWaiting)),
+    renderRuns(
+      'off sale, because the timetable does not have the train on that date',
+      missing.filter(isWaiting),
+    ),
+    renderRuns(
+      'off sale, because both the staff and the timetable have changed the train',
+      conflicts.map(describeRunKey).filter((name) => !isOnSale(name)),
+    ),
+    renderRuns('already published with a different plan, and left unchanged', otherPlan.filter(isOnSale)),
+    renderRuns('on sale that this timetable does not have on that date', missing.filter(isOnSale)),
+    doubted.length > 0 ? `warning: ${plural(doubted.length, 'run')} left on sale, because ${DOUBTED}\n` : '',
+  ].join('');
+}
+
+export const resolveSteps = ({ conflicts, offSale }: Tally): string[] =>
+  conflicts
+    .filter((run) => offSale.includes(run))
+    .slice(0, 1)
+    .map(
+      ({ line, train, date }) =>
+        `decide each conflict with --keep run or --keep timetable, as in: railkv run resolve --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --other-day --keep run`,
+    );
 
 export const renderAmbiguous = ({ ambiguous }: Tally): string =>
   renderRuns(
@@ -177,16 +206,15 @@ const cancelRuns = (runs: readonly RunKey[]): string =>
  * Returns the warnings and the next step for runs (trains on a date) that are already published with a different plan, are on sale but
  * missing from the imported timetable, are ambiguous, or remain to be published.
  */
-export function unpublishedAdvice({ otherPlan, cancelled, ambiguous, shared, left, leftBecause }: Tally): {
-  readonly aside: string;
-  readonly next?: string;
-} {
+export function unpublishedAdvice(tally: Tally): { readonly aside: string; readonly next?: string } {
+  const { otherPlan, cancelled, left, leftBecause } = tally;
   const compare =
     otherPlan.length > 0
       ? 'To see the differences and their effects on passengers, import with --amend --dry-run.\n'
       : '';
   const steps = [
-    ...doubtSteps({ ambiguous, shared }),
+    ...doubtSteps(tally),
+    ...resolveSteps(tally),
     ...(cancelled.length > 0 ? [cancelRuns(cancelled)] : []),
   ];
   if (left === 0) return { aside: compare, ...(steps.length > 0 && { next: steps.join('\n') }) };

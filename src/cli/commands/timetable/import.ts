@@ -1,20 +1,16 @@
 /** `railkv timetable import`: registers the rail lines of a GTFS feed and puts its runs (one for each train and date) on sale. */
+
 import type { Command } from '@commander-js/extra-typings';
 import { RailkvError } from '../../../client/index.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import type { SoldFares } from '../../../railway/fares/fare-table.js';
 import { checkFeedFares, type FareCoverage } from '../../../railway/fares/gtfs/fare-coverage.js';
 import { exceededDays } from '../../../railway/timetable/amend/cancellation-limit.js';
-import { previewChanges, type RunChanges } from '../../../railway/timetable/amend/run-changes.js';
-import { matchFeed, publishedIds } from '../../../railway/timetable/match/match-feed.js';
-import type { SharedSeats } from '../../../railway/timetable/match/portion-report.js';
-import { separatePortions, sharedSeatsOf } from '../../../railway/timetable/match/portions.js';
-import { Published } from '../../../railway/timetable/match/published.js';
-import {
-  type ExceededLimit,
-  exceededInCluster,
-  exceededLimits,
-} from '../../../railway/timetable/publish/line-limits.js';
+import { NO_CHANGES, previewChanges, type RunChanges } from '../../../railway/timetable/amend/run-changes.js';
+import { recordUnamended } from '../../../railway/timetable/amend/unamended-record.js';
+import { publishedIds } from '../../../railway/timetable/match/match-feed.js';
+import { sharedSeatsOf } from '../../../railway/timetable/match/portions.js';
+import { type ExceededLimit, exceededLimits } from '../../../railway/timetable/publish/line-limits.js';
 import type { PublishValues } from '../../../railway/timetable/publish/publish-plan.js';
 import { saleSchedule } from '../../../railway/timetable/publish/sale-rules.js';
 import { readSource } from '../../../railway/timetable/publish/source.js';
@@ -29,7 +25,7 @@ import { soldFareArguments, soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, type OptionsOf, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
-import { amendRuns, type Consent } from './amend-runs.js';
+import { amendRuns, type Consent, coversLimit } from './amend-runs.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import { describeFares, faresJson } from './fares-report.js';
 import { feedOptions, shiftOption, sourceOptions } from './feed-options.js';
@@ -39,10 +35,12 @@ import {
   removedJson,
   renderAmbiguous,
   renderCounts,
+  renderDifferences,
   renderMatchesCancelled,
   renderRemoved,
   renderShared,
   renderTally,
+  resolveSteps,
   sharedJson,
   tallyJson,
   unpublishedAdvice,
@@ -64,7 +62,8 @@ interface Feed {
 
 const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Trains and stations are recognised
 even if their ids, numbers or names change. A train that may or may not be a published run is not published until --match decides it.
-Published runs that differ from the feed or are missing from it are listed, and are changed only with --amend.
+A published run that the feed has changed or dropped goes off sale, and the import exits with 1. --amend applies the changes,
+and keeps what staff have changed in other parts of the run. Platforms and headsigns follow the feed without --amend.
 If portions of a train have the same coaches, only one sells their common section, and the import lists the lost rides and exits with 1.
 GTFS has no seat data, so seats come from a layout file. The default is the one that railkv start --feed saved for this
 cluster, or else examples/layouts/china-high-speed.yaml, which also documents the format.
@@ -104,7 +103,7 @@ export function addImport(timetable: Command, cli: Cli) {
     )
     .option(
       '--dry-run',
-      'read and check everything, publish nothing; with --cluster or --config, also check against the cluster',
+      'publish nothing, and exit as the import would; with --cluster or --config, also check against the cluster',
     );
   const command = clusterOptions(own, '--caller <caller>');
   addExamples(
@@ -142,7 +141,7 @@ async function importFeed(path: string, values: ImportFlags, invocation: Invocat
   for (const warning of warnings) invocation.note(`warning: ${warning}\n`);
   const how = { ...flags, saleOf, decisions: decisionsOf(values.match ?? [], plan) };
   if (values.dryRun === true && consent !== undefined && plan.runCount > 0)
-    return await dryRunAmend(feed, how, invocation);
+    return await dryRunAmend(feed, how, consent, invocation);
   if (values.dryRun === true) return await dryRun(feed, how, namesCluster(values), invocation);
   invocation.note(renderFeed(feed));
   if (plan.runCount === 0)
@@ -156,6 +155,8 @@ async function importFeed(path: string, values: ImportFlags, invocation: Invocat
   const progress = json ? noProgress : startProgress(terminal, 'runs', plan.runCount);
   const tally = await publishWithProgress(plan, how, { client, terminal, progress });
   const past = isPast(plan, invocation);
+  if (consent === undefined && tally.left === 0)
+    await recordUnamended(client, tally, NO_CHANGES, terminal.now());
   if (consent === undefined || tally.left > 0) return result(feed, tally, past);
   // The counts are printed first, because the new runs stay published if the user declines the changes.
   if (!json) terminal.out(renderCounts(tally));
@@ -214,7 +215,7 @@ function amendResult(feed: Feed, tally: Tally, past: boolean, changes: RunChange
   // Count the runs that a concurrent import published with a different plan. They were not compared with the feed, so not
   // amended.
   const notCompared = tally.otherPlan.length - tally.differing.length;
-  const steps = doubtSteps(tally);
+  const steps = [...doubtSteps(tally), ...resolveSteps(tally)];
   return {
     human:
       renderChanges(changes.changes, 'changed') +
@@ -226,21 +227,22 @@ function amendResult(feed: Feed, tally: Tally, past: boolean, changes: RunChange
       next: `${plural(notCompared, 'run')} appeared with another plan meanwhile: repeat the import`,
     }),
     json: { ...tallyJson(tally), amend: changesJson(changes), allInThePast: past, feed: feedJson(feed) },
-    exitCode:
-      refusedRuns(tally) + changes.skipped.length + notCompared + steps.length > 0 ? EXIT.refused : EXIT.ok,
+    exitCode: notCompared > 0 ? EXIT.refused : amendExitCode(tally, changes),
   };
 }
 
-async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocation): Promise<Result> {
-  const { terminal } = invocation;
+const amendExitCode = (tally: Tally, { skipped }: RunChanges): ExitCode =>
+  refusedRuns(tally) + skipped.length + doubtSteps(tally).length > 0 ? EXIT.refused : EXIT.ok;
+
+async function dryRunAmend(
+  feed: Feed,
+  how: PublishValues,
+  consent: Consent,
+  invocation: Invocation,
+): Promise<Result> {
   const client = await invocation.client();
-  const progress = invocation.json ? noProgress : startProgress(terminal, 'runs', feed.plan.runCount);
-  const tally = await publishWithProgress(
-    feed.plan,
-    { ...how, isDryRun: true },
-    { client, terminal, progress },
-  );
-  const found = await previewChanges(client, tally, terminal.now());
+  const tally = await compareOnly(feed.plan, how, invocation);
+  const found = await previewChanges(client, tally, invocation.terminal.now());
   const steps = doubtSteps(tally);
   const exceeded = await exceededDays(client.tickets, found.changes, tally.days);
   return {
@@ -268,7 +270,19 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       sharedSeats: sharedJson(tally.shared),
       feed: feedJson(feed),
     },
+    // Without --yes, a person would be asked, and can accept more than the limit.
+    exitCode:
+      consent.yes && !coversLimit(consent, found.changes, exceeded)
+        ? EXIT.refused
+        : amendExitCode(tally, found),
   };
+}
+
+async function compareOnly(plan: TimetablePlan, how: PublishValues, invocation: Invocation): Promise<Tally> {
+  const { terminal, json } = invocation;
+  const client = await invocation.client();
+  const progress = json ? noProgress : startProgress(terminal, 'runs', plan.runCount);
+  return await publishWithProgress(plan, { ...how, isDryRun: true }, { client, terminal, progress });
 }
 
 /** @param withCluster Whether to check the plan against the cluster's lines too. A dry run needs no cluster otherwise. */
@@ -280,8 +294,8 @@ async function dryRun(
 ): Promise<Result> {
   const { plan } = feed;
   const inCluster = withCluster ? await checkAgainstCluster(plan, how, invocation) : undefined;
-  const removed = inCluster?.removed ?? [];
-  const shared = inCluster?.shared ?? sharedSeatsOf(plan);
+  const tally = inCluster?.tally ?? { ...newTally(), shared: sharedSeatsOf(plan) };
+  const { removed, shared } = tally;
   const limits = inCluster?.limits ?? exceededLimits(plan, how);
   // Without the cluster's lines, it is unknown how many of the plan's lines are new.
   const isCertain = (limit: string): boolean => limit !== 'NEW_LINES' || inCluster !== undefined;
@@ -291,14 +305,16 @@ async function dryRun(
       aside: `${isCertain(limit) ? 'error' : 'warning'}: ${message}\n`,
       next,
     })),
-    ...doubtSteps({ ambiguous: [], shared }).map((next) => ({ aside: '', next })),
+    ...doubtSteps(tally).map((next) => ({ aside: '', next })),
     ...(plan.runCount === 0 ? [nothingToPublish(plan)] : past ? [pastDatesWarning(plan)] : []),
   ];
   return {
     human:
       renderFeed(feed) +
       renderRemoved(removed, 'to remove') +
-      renderShared({ shared }) +
+      renderDifferences(tally) +
+      renderAmbiguous(tally) +
+      renderShared(tally) +
       'dry run: nothing was published\n',
     ...(remarks.length > 0 && {
       aside: remarks.map(({ aside }) => aside).join(''),
@@ -313,28 +329,28 @@ async function dryRun(
       sharedSeats: sharedJson(shared),
       feed: feedJson(feed),
     },
-    exitCode: plan.runCount === 0 || limits.some(({ limit }) => isCertain(limit)) ? EXIT.usage : EXIT.ok,
+    exitCode:
+      plan.runCount === 0 || limits.some(({ limit }) => isCertain(limit)) ? EXIT.usage : exitCodeOf(tally),
   };
 }
 
 /**
- * @returns the exceeded limits, the shared seats and the stored data that the import would remove, or undefined if the cluster cannot be asked
+ * @returns the exceeded limits and what the import would find, or undefined if the cluster cannot be asked
  * @throws CommandFailed OTHER_RAILWAY
  */
 async function checkAgainstCluster(
   plan: TimetablePlan,
   how: PublishValues,
   invocation: Invocation,
-): Promise<
-  { limits: readonly ExceededLimit[]; removed: readonly string[]; shared: readonly SharedSeats[] } | undefined
-> {
+): Promise<{ limits: readonly ExceededLimit[]; tally: Tally } | undefined> {
   try {
-    const client = await invocation.client();
-    const matched = await matchFeed(client.tickets, plan, how);
-    const { timetable, stationChanges } = matched;
-    const { shared } = await separatePortions(matched, new Published(client.tickets));
-    const { removed } = stationChanges(invocation.terminal.now());
-    return { limits: await exceededInCluster(client, timetable, how), removed, shared };
+    const limits: ExceededLimit[] = [];
+    const tally = await compareOnly(
+      plan,
+      { ...how, checkLimits: (found) => limits.push(...found) },
+      invocation,
+    );
+    return { limits, tally };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     invocation.note(`warning: the feed was not checked against the cluster: ${error.message}\n`);

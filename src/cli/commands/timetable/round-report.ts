@@ -2,6 +2,7 @@
 
 import { STABLE_FOR_MS } from '../../../railway/timetable/amend/cancellation-limit.js';
 import type { Round } from '../../../railway/timetable/follow/follower.js';
+import { describeRunKey } from '../../../railway/timetable/publish/published-runs.js';
 import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
@@ -14,6 +15,7 @@ import {
   renderRefusals,
   renderRemoved,
   renderShared,
+  resolveSteps,
   tallyJson,
 } from './import-report.js';
 import { outlineJson, renderOutline } from './outline.js';
@@ -37,11 +39,21 @@ export function renderFindings({ plan, tally, warnings, amending }: Round): stri
     renderShared(tally),
     ...doubtSteps(tally).map((step) => `${step}\n`),
   ];
-  if (amending === undefined) {
-    const differs = tally.otherPlan.length + tally.cancelled.length > 0;
-    const advice = 'to apply the differences, import these dates with --amend\n';
-    return [...lines, renderDifferences(tally), differs ? advice : ''].join('');
-  }
+  const changed = new Set(amending?.changes.map(({ run }) => describeRunKey(run)));
+  const remaining = {
+    ...tally,
+    otherPlan: tally.otherPlan.filter((name) => !changed.has(name)),
+    cancelled: tally.cancelled.filter((run) => !changed.has(describeRunKey(run))),
+  };
+  lines.push(renderDifferences(remaining), ...resolveSteps(tally).map((step) => `${step}\n`));
+  const undecided =
+    remaining.otherPlan.length +
+    remaining.cancelled.length -
+    (amending?.waiting ?? 0) -
+    (amending?.skipped.length ?? 0);
+  if (undecided > 0 && !amending?.heldDays.length)
+    lines.push('to apply the differences, import these dates with --amend\n');
+  if (amending === undefined) return lines.join('');
   const { skipped, waiting, heldDays } = amending;
   if (waiting > 0)
     lines.push(

@@ -4,7 +4,7 @@
  * cut short without a person's confirmation. Changes from the static feed and from the realtime feed count towards the same
  * limit.
  */
-import type { RailkvClient, RunKey, RunSummary } from '../../../client/index.js';
+import type { AmendmentEffects, RailkvClient, RunKey, RunSummary } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { isServed } from '../publish/plan-difference.js';
 import { describeRunKey } from '../publish/published-runs.js';
@@ -45,29 +45,27 @@ export async function countLosses(
 ): Promise<DayLosses> {
   const lost = new Set(losing.map(describeRunKey));
   await inParallel(published, READS_IN_FLIGHT, async (summary) => {
-    if (summary.cancelled || (await hasLostStop(tickets, summary))) lost.add(describeRunKey(summary.run));
+    if (summary.cancelled || (await hasLosses(tickets, summary))) lost.add(describeRunKey(summary.run));
   });
   return { date, lost: lost.size, published: published.length };
 }
 
-/**
- * Whether an amendment has dropped a stop of the run. The summary's `closedStops` cannot answer this, because it also counts the
- * stops at which passengers may only board or only alight. The whole run is therefore read.
- */
-async function hasLostStop(
-  tickets: Tickets,
-  { run, planVersion, closedStops }: RunSummary,
-): Promise<boolean> {
-  if (planVersion === undefined || closedStops === undefined) return false;
-  return !(await tickets.run(run, { read: 'linearizable' })).stops.every(isServed);
+/** Whether an amendment has dropped a stop of the run, or its latest one has ended or moved orders. Only the whole run shows that. */
+async function hasLosses(tickets: Tickets, { run, planVersion }: RunSummary): Promise<boolean> {
+  if (planVersion === undefined) return false;
+  const { stops, effects } = await tickets.run(run, { read: 'linearizable' });
+  return !stops.every(isServed) || (effects !== undefined && harmsOrders(effects));
 }
 
+const harmsOrders = ({ withdrawn, reseated }: AmendmentEffects): boolean =>
+  withdrawn.orders + reseated.orders > 0;
+
 /**
- * Whether a change cancels the run, or amends it so that some orders lose their tickets. Such an amendment counts like a
- * cancellation, because a feed file that was cut off can lack stops as well as whole trains.
+ * Whether a change cancels the run, ends an order or takes a passenger's seat. Such an amendment counts like a cancellation, because a
+ * feed file that was cut off can lack stops as well as whole trains. Every other change is harmless.
  */
 export const isIrreversible = ({ amendment, effects }: RunChange): boolean =>
-  amendment === undefined || effects.withdrawn.orders > 0;
+  amendment === undefined || harmsOrders(effects);
 
 /**
  * Returns the dates on which an import would cancel or cut short more runs than CANCELLED_SHARE_MAX allows.

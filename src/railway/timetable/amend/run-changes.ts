@@ -1,7 +1,9 @@
 /**
  * Turns the differences that an import found into amendments and cancellations: first a preview of their effects, then the commands.
- * Each command names the plan version that was previewed, so it is applied at most once and never overwrites a concurrent change.
+ * Each command names the plan version that was previewed, so it is applied at most once and never overwrites a concurrent change. If the
+ * run is off sale, an amendment also requires that it has stayed so, and can then affect no order that the preview has not seen.
  */
+
 import {
   type Amendment,
   type AmendmentPreview,
@@ -13,7 +15,9 @@ import {
 } from '../../../client/index.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
-import { differenceOf, IMPORT_REASON, isAmendedByStaff } from '../publish/plan-difference.js';
+import { hasConflict, IMPORT_REASON, PARTS } from '../../../rules/trains/source-record.js';
+import { recordAfterImport } from '../publish/comparison.js';
+import { differenceOf } from '../publish/plan-difference.js';
 import { describeRunKey } from '../publish/published-runs.js';
 import { coverRuns, plannedDayOf } from '../publish/room-cover.js';
 import type { Tally } from '../publish/tally.js';
@@ -21,7 +25,10 @@ import type { Tally } from '../publish/tally.js';
 /** A preview reads every order of its run, so only a few are in progress at a time. */
 const CALLS_IN_FLIGHT = 8;
 
-export const HAS_DEPARTED = 'it has departed';
+/** With this reason, the run's own source keeps the change, as it keeps one by staff. */
+const OTHER_SOURCE_REASON = 'The railway has published a change to this train';
+
+const HAS_DEPARTED = 'it has departed';
 
 export const HAS_NO_SOURCE =
   'the feed lacks it, but it has no recorded source and may be an extra train: pass --adopt if such runs came from this feed, or use railkv run cancel';
@@ -48,48 +55,79 @@ export interface RunChanges {
   readonly skipped: readonly SkippedChange[];
 }
 
+export const NO_CHANGES: RunChanges = { changes: [], skipped: [] };
+
+type Differences = Pick<Tally, 'differing' | 'cancelled' | 'withoutSource' | 'conflicts' | 'offSale'>;
+
 /** Previews the changes that would make the cluster match the timetable. @throws RailkvError if the cluster does not respond */
 export async function previewChanges(
   client: RailkvClient,
-  { differing, cancelled, withoutSource }: Pick<Tally, 'differing' | 'cancelled' | 'withoutSource'>,
+  { differing, cancelled, withoutSource, conflicts, offSale }: Differences,
   nowMs: number,
 ): Promise<RunChanges> {
+  const [unknown, conflicting, stopped] = [withoutSource, conflicts, offSale].map(
+    (runs) => new Set(runs.map(describeRunKey)),
+  ) as [Set<string>, Set<string>, Set<string>];
   const wanted = [...differing, ...cancelled.map((run) => ({ run, plan: undefined }))];
-  const unknown = new Set(withoutSource.map(describeRunKey));
-  return await collect(wanted, async ({ run, plan }) => {
-    if (plan !== undefined) return await previewAmendment(client, run, plan, nowMs);
-    return unknown.has(describeRunKey(run)) ? HAS_NO_SOURCE : await previewCancellation(client, run);
+  const { changes, skipped } = await collect(wanted, async (each) => {
+    const name = describeRunKey(each.run);
+    if (each.plan !== undefined) return await previewAmendment(client, each, nowMs);
+    if (unknown.has(name)) return HAS_NO_SOURCE;
+    return conflicting.has(name) ? undefined : await previewCancellation(client, each.run, nowMs);
   });
+  const named = new Set(skipped.map(({ run }) => describeRunKey(run)));
+  const undecided = conflicts
+    .filter((run) => !named.has(describeRunKey(run)))
+    .map((run) => ({
+      run,
+      why: `both the staff and the timetable have changed it: ${stopped.has(describeRunKey(run)) ? 'choose with railkv run resolve' : 'amend it by hand'}`,
+    }));
+  return { changes, skipped: [...skipped, ...undecided].sort(byDate) };
 }
 
-async function previewCancellation({ tickets }: RailkvClient, run: RunKey): Promise<RunChange> {
+const hasDeparted = ({ stops, dayStartMs }: RunPlan, nowMs: number): boolean =>
+  dayStartMs + 1_000 * (stops.find(({ boarding }) => boarding !== 'none')?.departureS ?? 0) <= nowMs;
+
+async function previewCancellation(
+  { tickets }: RailkvClient,
+  run: RunKey,
+  nowMs: number,
+): Promise<RunChange | string> {
+  if (hasDeparted(await tickets.run(run, { read: 'linearizable' }), nowMs)) return HAS_DEPARTED;
   const effects = await tickets.previewCancelRun({ run, reason: IMPORT_REASON });
   return { run, amendment: undefined, summary: 'cancelled', effects, key: describeRunKey(run) };
 }
 
-/** @returns the change, or why it cannot be made */
+/**
+ * Takes the timetable's version of each part that it has changed and staff have not.
+ * @returns the change, why it cannot be made, or undefined if there is no such part
+ */
 async function previewAmendment(
   { tickets }: RailkvClient,
-  run: RunKey,
-  plan: RunPlan,
+  { run, plan, isOfOtherSource }: Tally['differing'][number],
   nowMs: number,
-): Promise<RunChange | string> {
+): Promise<RunChange | string | undefined> {
   const present = await tickets.run(run, { read: 'linearizable' });
-  const first = present.stops.find(({ boarding }) => boarding !== 'none');
-  if (present.dayStartMs + 1_000 * (first?.departureS ?? 0) <= nowMs) return HAS_DEPARTED;
-  if (isAmendedByStaff(present)) return 'both the staff and the timetable have changed it: amend it by hand';
-  if (present.dayStartMs !== plan.dayStartMs || present.timezone !== plan.timezone)
-    return 'the time zone of a run cannot be amended';
-  const { summary, ...fields } = differenceOf(present, plan);
-  const amendment = { run, baseVersion: present.planVersion, reason: IMPORT_REASON, ...fields };
+  if (hasDeparted(present, nowMs)) return HAS_DEPARTED;
+  if (present.timezone !== plan.timezone) return 'the time zone of a run cannot be amended';
+  const record = recordAfterImport(present, plan);
+  const parts = PARTS.filter((part) => record[part].pending !== '' && !hasConflict(record[part]));
+  if (parts.length === 0) return undefined;
+  const { stops } = parts.includes('stops') ? plan : present;
+  const { coaches } = parts.includes('coaches') ? plan : present;
+  const next = { ...plan, stops, coaches };
+  const { summary, ...fields } = differenceOf(present, next);
+  const reason = isOfOtherSource ? OTHER_SOURCE_REASON : IMPORT_REASON;
+  const amendment = { run, baseVersion: present.planVersion, reason, ...fields };
   const effects = await tickets.previewAmend(amendment);
+  const sourceRevision = present.sourceChange && present.sourceRecord?.revision;
   return {
     run,
-    amendment,
-    day: plannedDayOf(plan),
+    amendment: { ...amendment, ...(sourceRevision && { sourceRevision }) },
+    day: plannedDayOf(next),
     summary,
     effects,
-    key: `${describeRunKey(run)} ${planHash(plan)}`,
+    key: `${describeRunKey(run)} ${planHash(next)}`,
   };
 }
 
@@ -118,7 +156,7 @@ export async function applyChanges(
 /** Calls `work` for each run. A refusal skips that run only. */
 async function collect<T extends { readonly run: RunKey }>(
   items: readonly T[],
-  work: (item: T) => Promise<RunChange | string>,
+  work: (item: T) => Promise<RunChange | string | undefined>,
 ): Promise<RunChanges> {
   const changes: RunChange[] = [];
   const skipped: SkippedChange[] = [];
@@ -128,7 +166,7 @@ async function collect<T extends { readonly run: RunKey }>(
       throw error;
     });
     if (typeof result === 'string') skipped.push({ run: item.run, why: result });
-    else changes.push(result);
+    else if (result !== undefined) changes.push(result);
   });
   return { changes: changes.sort(byDate), skipped: skipped.sort(byDate) };
 }

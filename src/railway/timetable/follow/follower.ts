@@ -7,11 +7,18 @@
 import type { RailkvClient } from '../../../client/index.js';
 import { backoffMs } from '../../../env/backoff.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { type DayLosses, exceededDays, STABLE_FOR_MS } from '../amend/cancellation-limit.js';
-import { applyChanges, previewChanges, type RunChanges } from '../amend/run-changes.js';
+import { type DayLosses, exceededDays, isIrreversible, STABLE_FOR_MS } from '../amend/cancellation-limit.js';
+import {
+  applyChanges,
+  NO_CHANGES,
+  previewChanges,
+  type RunChange,
+  type RunChanges,
+} from '../amend/run-changes.js';
 import { recordUnamended } from '../amend/unamended-record.js';
 import { publishedIds } from '../match/match-feed.js';
 import { type PublishValues, publishPlan } from '../publish/publish-plan.js';
+import { describeRunKey } from '../publish/published-runs.js';
 import { type SaleRules, saleSchedule } from '../publish/sale-rules.js';
 import { readSource, type SourceOptions } from '../publish/source.js';
 import type { Tally } from '../publish/tally.js';
@@ -29,7 +36,7 @@ export interface FollowOptions {
   readonly source: (nowMs: number) => SourceOptions;
   readonly values: PublishValues;
   readonly sale?: SaleRules;
-  /** Whether to amend and cancel published runs that differ from the feed. Otherwise they are only reported. */
+  /** Whether to make the changes that cancel a run, end an order or take a seat too. Otherwise their runs stay off sale. */
   readonly amends?: boolean;
   /**
    * How long the feed's files must stay unchanged before they are read. The round fails if a file changes during this wait or the
@@ -43,7 +50,7 @@ export interface FollowOptions {
 export interface Amending extends RunChanges {
   /** The number of changes that have not been in the feed for STABLE_FOR_MS yet. */
   readonly waiting: number;
-  /** The dates on which nothing was amended or cancelled, because a person has to confirm the changes. */
+  /** The dates on which only harmless changes were made, because a person has to confirm the changes. */
   readonly heldDays: readonly DayLosses[];
 }
 
@@ -51,7 +58,7 @@ export interface Round {
   readonly plan: TimetablePlan;
   readonly tally: Tally;
   readonly warnings: readonly string[];
-  /** The amendments and cancellations of this round. Undefined unless the option `amends` is set. */
+  /** The amendments and cancellations of this round. Undefined if it had nothing that it may change. */
   readonly amending: Amending | undefined;
 }
 
@@ -90,6 +97,7 @@ export class TimetableFollower {
         onFailure(result.error, delayMs);
       } else {
         failures = 0;
+        if (result.amending?.waiting) delayMs = Math.min(everyMs, STABLE_FOR_MS); // Their runs are off sale meanwhile.
         onRound(result);
       }
       await this.#options.clock.wait(delayMs);
@@ -116,12 +124,12 @@ export class TimetableFollower {
         'UNREACHABLE',
         `the cluster stopped responding: ${tally.leftBecause ?? 'it is unavailable'}`,
       );
-    if (amends && (await isHeldByRestore(client.kv))) {
-      const held = `no run is cancelled or amended, because the cluster was restored. ${RELEASE_ADVICE}`;
-      return { plan, tally, warnings: [...warnings, held], amending: undefined };
-    }
-    const amending = amends ? await this.#amend(client, tally, seenBefore) : undefined;
-    return { plan, tally, warnings, amending };
+    const mayChange = amends || tally.offSale.length > 0;
+    const isHeld = mayChange && (await isHeldByRestore(client.kv));
+    const held = `no run is cancelled or amended, because the cluster was restored. ${RELEASE_ADVICE}`;
+    const amending = mayChange && !isHeld ? await this.#amend(client, tally, seenBefore) : undefined;
+    await recordUnamended(client, tally, amending ?? NO_CHANGES, clock.nowMs());
+    return { plan, tally, warnings: isHeld ? [...warnings, held] : warnings, amending };
   }
 
   async #readSettled(source: SourceOptions): Promise<TimetablePlan> {
@@ -142,14 +150,26 @@ export class TimetableFollower {
     seenBefore: ReadonlyMap<string, number>,
   ): Promise<Amending> {
     const nowMs = this.#options.clock.nowMs();
-    const { changes, skipped } = await previewChanges(client, tally, nowMs);
+    const { amends = false } = this.#options;
+    const { changes, skipped } = await previewChanges(
+      client,
+      amends ? tally : { ...tally, cancelled: [] },
+      nowMs,
+    );
     const firstSeenMs = (key: string): number => seenBefore.get(key) ?? nowMs;
     this.#firstSeenMs = new Map(changes.map(({ key }) => [key, firstSeenMs(key)]));
-    const heldDays = await exceededDays(client.tickets, changes, tally.days);
-    const allowed = changes.filter(({ run }) => !heldDays.some(({ date }) => date === run.date));
+    const heldDays = amends ? await exceededDays(client.tickets, changes, tally.days) : [];
+    const offSale = new Set(tally.offSale.map(describeRunKey));
+    // Only while a run is off sale can the cluster check that its change is still harmless.
+    const isHarmless = (change: RunChange): boolean =>
+      !isIrreversible(change) &&
+      offSale.has(describeRunKey(change.run)) &&
+      change.amendment?.sourceRevision !== undefined;
+    const allowed = changes.filter(
+      (change) => isHarmless(change) || (amends && !heldDays.some(({ date }) => date === change.run.date)),
+    );
     const stable = allowed.filter(({ key }) => nowMs - firstSeenMs(key) >= STABLE_FOR_MS);
     const applied = await applyChanges(client, stable, nowMs);
-    await recordUnamended(client, tally, [...skipped, ...applied.skipped], nowMs);
     return {
       changes: applied.changes,
       skipped: [...skipped, ...applied.skipped],

@@ -1,45 +1,5 @@
-/**
- * Compares a published run with its plan (stops, times and coaches) in the timetable that is being imported. If they differ,
- * decides whether the timetable has changed or staff have amended the run.
- */
-import {
-  type Coach,
-  planHash,
-  type RunDetail,
-  type RunPlan,
-  type RunSummary,
-  type StopTime,
-} from '../../../client/index.js';
-
-/**
- * The reason that passengers are given for the changes that an import makes. It also marks these changes: an amendment with any other
- * reason was made by staff. It is stored with the runs, so it must not be reworded.
- */
-export const IMPORT_REASON = 'The railway has published a new timetable';
-
-export const isAmendedByStaff = ({ amendments = [] }: RunDetail): boolean =>
-  amendments.some(({ reason }) => reason !== IMPORT_REASON);
-
-/** `overridden`: the run differs, but only because staff amended or cancelled it. */
-export type Verdict = 'same' | 'overridden' | 'differs';
-
-export function compareRun(summary: RunSummary, run: RunDetail, plan: RunPlan): Verdict {
-  if (run.cancelled) return 'overridden';
-  if (hashWithoutNames(run) === hashWithoutNames(plan)) return 'same';
-  if (!isAmendedByStaff(run)) return 'differs';
-  // Staff have amended the run, so check whether the timetable has also changed since. The cluster stores a hash only for the
-  // first published plan and the current plan. If an import has amended the run too, the plan that the staff started from is
-  // unknown. The timetable is then assumed to be unchanged.
-  const wasImportedAgain = run.amendments?.some(({ reason }) => reason === IMPORT_REASON) === true;
-  // The hash covers the stations' names, so the timetable's stops are given the names under which they were published.
-  const stops = plan.stops.map((stop) => ({
-    ...stop,
-    name: run.stops.find(({ station }) => station === stop.station)?.name ?? stop.name,
-  }));
-  return wasImportedAgain || summary.publishedHash === planHash({ ...plan, stops })
-    ? 'overridden'
-    : 'differs';
-}
+/** Describes the differences between two plans of a run, as the fields of an amendment and in words. */
+import { type Coach, planHash, type RunPlan, type StopTime } from '../../../client/index.js';
 
 /** A renamed station does not count as a difference, because its former name stays valid as an alias. */
 const hashWithoutNames = (plan: RunPlan): string =>

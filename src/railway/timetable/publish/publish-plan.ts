@@ -1,21 +1,23 @@
 /** Publishes the plan of a GTFS feed, after matching it with the cluster and checking the cluster's limits. */
+
 import { type MatchedFeed, type MatchOptions, matchFeed, sourceOf } from '../match/match-feed.js';
 import { separatePortions } from '../match/portions.js';
 import { Published } from '../match/published.js';
 import type { TimetablePlan } from '../timetable-plan.js';
-import { exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';
+import { type ExceededLimit, exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';
 import { type PublishOptions, publishTimetable } from './publish.js';
 import { describeRunKey } from './published-runs.js';
+import { lacksMost } from './reconciliation.js';
 import type { Tally } from './tally.js';
 
 export interface PublishValues
   extends LimitOptions,
     MatchOptions,
-    Pick<PublishOptions, 'saleOf' | 'isDryRun'> {
+    Pick<PublishOptions, 'saleOf' | 'isDryRun' | 'adopts'> {
   /** False if the feed only adds trains, so that other trains on sale are not reported as cancelled. */
   readonly isWhole: boolean;
-  /** True if the user confirmed that the runs without a recorded source came from this feed (--adopt). */
-  readonly adopts?: boolean;
+  /** Receives the limits that the plan exceeds. By default, they end the import. */
+  readonly checkLimits?: (exceeded: readonly ExceededLimit[]) => void;
 }
 
 /** @throws UsageError or CommandFailed, before anything is changed, if the plan exceeds a limit or belongs to another railway */
@@ -33,10 +35,14 @@ export async function publishPlan(
     ...env,
     saleOf: values.saleOf,
     isDryRun: values.isDryRun,
+    source: sourceOf(values),
+    adopts: values.adopts,
     linesPerGroup: values.linesPerGroup,
     match: async (retry) => {
       const feed = await matchFeed(env.client.tickets, plan, values, retry);
-      refuseIfExceeded(await retry(() => exceededInCluster(env.client, feed.timetable, values)));
+      (values.checkLimits ?? refuseIfExceeded)(
+        await retry(() => exceededInCluster(env.client, feed.timetable, values)),
+      );
       const separate = await separatePortions(feed, new Published(env.client.tickets, retry));
       found = separate;
       return withSource(separate, values);
@@ -60,9 +66,7 @@ export async function publishPlan(
  * --supplement. Its runs get no source unless the user names one, because the regular feed would otherwise cancel them as its own.
  */
 function withSource(feed: MatchedFeed, values: PublishValues): MatchedFeed {
-  const onSale = (runs: MatchedFeed['published']): number =>
-    runs.filter(({ cancelled }) => !cancelled).length;
-  if (values.source === undefined && 2 * onSale(feed.missing) > onSale(feed.published)) return feed;
+  if (values.source === undefined && lacksMost(feed.missing, feed.published)) return feed;
   const source = sourceOf(values);
   return {
     ...feed,

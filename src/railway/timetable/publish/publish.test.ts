@@ -65,6 +65,7 @@ async function publish(
   let time = 0;
   const progress: number[] = [];
   const tally = await publishTimetable({
+    source: 'timetable',
     client: fakeClient({
       tickets: {
         registerLines: (batch) => Promise.resolve({ lines: [], created: batch.length }),
@@ -219,7 +220,12 @@ describe('an import', () => {
     const plans = { jinghu: [kept!, gone!, closed!], huning: [samplePlan('huning', 'G7')] };
     const there: Partial<TicketsApi> = {
       runs: (line) => each(plans[line as keyof typeof plans].map(summaryOf)),
-      run: (run) => Promise.resolve({ open: run.train !== 'G3', inventory: [] } as unknown as RunDetail),
+      run: (run) =>
+        Promise.resolve({
+          ...samplePlan(run.line, run.train),
+          open: run.train !== 'G3',
+          inventory: [],
+        } as unknown as RunDetail),
     };
     const { tally } = await publish(['jinghu', 'huning'], [kept!], there);
     expect(tally.cancelled.map(({ train }) => train)).toEqual(['G7', 'G2']);
@@ -308,8 +314,13 @@ describe('an import', () => {
 
   it('lists a published run whose departure differs, without sending a publish request', async () => {
     const plan = samplePlan('jinghu', 'G1');
+    const later = {
+      ...plan,
+      stops: plan.stops.map((stop) => ({ ...stop, departureS: stop.departureS + 60 })),
+    };
     const { tally } = await publish(['jinghu'], [plan], {
-      runs: () => each([{ ...summaryOf(plan), departureMs: summaryOf(plan).departureMs + 60_000 }]),
+      runs: () => each([summaryOf(later)]),
+      run: async () => later as unknown as RunDetail,
     });
     expect(tally).toMatchObject({ alreadyThere: 0, otherPlan: ['jinghu G1 2026-12-01'] });
   });
@@ -355,6 +366,7 @@ describe('an import', () => {
     let look = (): void => undefined;
     let looking = true;
     await publishTimetable({
+      source: 'timetable',
       client: fakeClient({
         tickets: {
           registerLines: () => Promise.resolve({ lines: [], created: 1 }),
@@ -392,6 +404,7 @@ describe('an import', () => {
       return { lines: [], created: 1 };
     };
     const tally = await publishTimetable({
+      source: 'timetable',
       client: fakeClient({ tickets: { registerLines } }),
       async match() {
         time += 90_000;

@@ -5,9 +5,9 @@
  * The import is idempotent and may be interrupted. It skips runs that are already published, and it derives each request id from
  * the run's plan, so a retry after a lost response does not publish twice. It retries through leader failures.
  */
+
 import { createHash } from 'node:crypto';
 import {
-  planHash,
   type RailkvClient,
   RailkvError,
   type RunPlan,
@@ -27,9 +27,10 @@ import { mayReplace } from '../match/match-date.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import type { Retry } from '../match/published.js';
 import { publishedNumbers } from '../match/similarity.js';
-import { compareRun, type Verdict } from './plan-difference.js';
+import { isUpToDate } from './comparison.js';
 import { PublishWindow, RUNS_IN_FLIGHT_MAX } from './publish-window.js';
-import { describeRunKey, hasSameSchedule } from './published-runs.js';
+import { describeRunKey } from './published-runs.js';
+import { type ReconcileOptions, Reconciliation } from './reconciliation.js';
 import { coverRuns, departuresOf } from './room-cover.js';
 import { servedUntilOf } from './served-until.js';
 import { countRefused, newTally, type Tally } from './tally.js';
@@ -45,17 +46,14 @@ const GIVE_UP_AFTER_MS = 60_000;
 /** A period without responses is reported once it lasts this long. Shorter ones are normal during leader elections. */
 const STALL_REPORT_MS = 3_000;
 
-export interface PublishOptions {
+export interface PublishOptions extends ReconcileOptions {
   readonly client: RailkvClient;
   /** Matches the timetable with the cluster. It runs before anything is changed, and throws if the timetable must not be published. */
   readonly match: (retry: Retry) => Promise<MatchedFeed>;
   /** Returns the sale times of a run that is about to be published. It gets the run in the feed's own ids. */
   readonly saleOf?: ((plan: RunPlan) => SaleTimes) | undefined;
-  /** Compares only. The runs that would be published are counted as published. */
-  readonly isDryRun?: boolean | undefined;
   /** How many new lines share a Raft group. The default is that of `tickets.registerLines`. */
   readonly linesPerGroup?: number | undefined;
-  readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly onProgress: (done: number, note: string) => void;
   /**
@@ -104,9 +102,8 @@ class Publication {
         this.#tally.days.set(date, runs);
       for (const each of feed.ambiguous) this.#tally.ambiguous.push(each);
       await this.#coverRuns(feed);
-      await this.#compareRuns(await this.#publishRuns(feed));
+      await this.#reconcile(feed, await this.#publishRuns(feed));
       await this.#coverRuns(feed); // A room that was created meanwhile has not seen the runs that were published after it.
-      await this.#findCancelled(feed.missing);
       const yesterday = addDays(dateIn('UTC', started), -1);
       if (!isDryRun && this.#tally.left === 0)
         await this.#withRetries(() => recordAmbiguous(client.kv, feed, yesterday));
@@ -115,6 +112,8 @@ class Publication {
     }
     this.#tally.otherPlan.sort(compareText);
     this.#tally.overridden.sort(compareText);
+    for (const runs of [this.#tally.cancelled, this.#tally.offSale, this.#tally.conflicts])
+      runs.sort((a, b) => compareText(describeRunKey(a), describeRunKey(b)));
     this.#tally.elapsedMs = this.#options.nowMs() - started;
     return this.#tally;
   }
@@ -169,24 +168,9 @@ class Publication {
     this.#tally.addedToRooms.push(...added);
   }
 
-  /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
-  async #findCancelled(missing: readonly RunSummary[]): Promise<void> {
-    const { client, nowMs } = this.#options;
-    if (this.#tally.left > 0) return;
-    const running = missing.filter(({ cancelled, departureMs }) => !cancelled && departureMs > nowMs());
-    await inParallel(running, LISTS_IN_FLIGHT, async ({ run }) => {
-      const { open, inventory } = await this.#withRetries(() =>
-        client.tickets.run(run, { read: 'linearizable' }),
-      );
-      if (open || inventory.some(({ held, sold }) => [...held, ...sold].some((seats) => seats > 0)))
-        this.#tally.cancelled.push(run);
-    });
-    this.#tally.cancelled.sort((a, b) => compareText(describeRunKey(a), describeRunKey(b)));
-  }
-
   /** Publishes the new runs. @returns the published runs whose summaries do not show whether they match the timetable */
   async #publishRuns(feed: MatchedFeed): Promise<readonly Match[]> {
-    const { saleOf, nowMs } = this.#options;
+    const { saleOf, nowMs, adopts } = this.#options;
     const window = new PublishWindow(nowMs);
     const unclear: Match[] = [];
     await inParallel(feed.runs(), RUNS_IN_FLIGHT_MAX, async ({ plan, source, number, there, isForeign }) => {
@@ -202,9 +186,10 @@ class Publication {
         )
           this.#tally.renumbered.push(`${describeRunKey(there.run)} is ${number}`);
         // A through train can be in the feeds of two railways. If the other railway has already published it, leave it unchanged.
-        const verdict = isForeign && !there.cancelled ? 'same' : compareSummary(there, plan);
-        if (verdict === undefined) unclear.push({ there, plan });
-        else this.#count({ there, plan }, verdict);
+        if (there.cancelled) this.#tally.overridden.push(describeRunKey(there.run));
+        else if (isForeign || (isUpToDate(there, plan) && !(adopts && there.source === undefined)))
+          this.#tally.alreadyThere += 1;
+        else unclear.push({ there, plan: saleOf ? { ...plan, sale: saleOf(source) } : plan });
       }
       if (this.#tally.left > 0) return;
       this.#done += 1;
@@ -214,23 +199,14 @@ class Publication {
     return unclear;
   }
 
-  async #compareRuns(matches: readonly Match[]): Promise<void> {
-    if (this.#tally.left > 0 || matches.length === 0) return;
-    const { tickets } = this.#options.client;
-    this.#options.onProgress(this.#done, `comparing ${matches.length} published runs`);
-    await inParallel(matches, LISTS_IN_FLIGHT, async (match) => {
-      const run = await this.#withRetries(() => tickets.run(match.there.run, { read: 'linearizable' }));
-      this.#count(match, compareRun(match.there, run, match.plan));
-    });
-  }
-
-  #count({ there: { run }, plan }: Match, verdict: Verdict): void {
-    if (verdict === 'same') this.#tally.alreadyThere += 1;
-    else if (verdict === 'overridden') this.#tally.overridden.push(describeRunKey(run));
-    else {
-      this.#tally.otherPlan.push(describeRunKey(run));
-      this.#tally.differing.push({ run, plan });
-    }
+  async #reconcile(feed: MatchedFeed, matches: readonly Match[]): Promise<void> {
+    if (this.#tally.left > 0) return;
+    const { client, onProgress } = this.#options;
+    if (matches.length > 0) onProgress(this.#done, `comparing ${matches.length} published runs`);
+    const retry: Retry = (work) => this.#withRetries(work);
+    const runs = new Reconciliation(client.tickets, retry, this.#tally, this.#options, feed);
+    await inParallel(feed.missing, LISTS_IN_FLIGHT, (there) => runs.compareMissing(there));
+    await inParallel(matches, LISTS_IN_FLIGHT, ({ there, plan }) => runs.compare(there, plan));
   }
 
   async #publish(plan: RunPlan, attempt = 1): Promise<void> {
@@ -296,13 +272,6 @@ class Publication {
 interface Match {
   readonly there: RunSummary;
   readonly plan: RunPlan;
-}
-
-/** Compares without reading the run, which is enough for nearly all runs. @returns undefined if the run has to be read */
-function compareSummary(there: RunSummary, plan: RunPlan): Verdict | undefined {
-  if (there.cancelled) return 'overridden';
-  if (there.planVersion === undefined && !hasSameSchedule(there, plan)) return 'differs';
-  return there.planHash === planHash(plan) ? 'same' : undefined;
 }
 
 /** True if the same request may succeed when it is retried. */

@@ -22,7 +22,13 @@ export interface Tally {
   /** Runs that were already published with a different plan and were left unchanged, such as `jinghu G1 2026-12-01`. */
   readonly otherPlan: string[];
   /** The runs of `otherPlan` that were compared, each with the plan that the timetable has for it. */
-  readonly differing: { readonly run: RunKey; readonly plan: RunPlan }[];
+  readonly differing: { readonly run: RunKey; readonly plan: RunPlan; readonly isOfOtherSource: boolean }[];
+  /** The runs of `differing` and `cancelled` that are off sale until their change is applied or decided. */
+  readonly offSale: RunKey[];
+  /** Those in which staff have changed the same part as the timetable. */
+  readonly conflicts: RunKey[];
+  /** Those that stay on sale, because the feed is empty, stale or lacks most trains. */
+  readonly doubted: RunKey[];
   /** Runs of the timetable that are cancelled, or that staff have amended. They are left unchanged. */
   readonly overridden: string[];
   /**
@@ -68,6 +74,9 @@ export function newTally(): Tally {
     alreadyThere: 0,
     otherPlan: [],
     differing: [],
+    offSale: [],
+    conflicts: [],
+    doubted: [],
     overridden: [],
     retired: 0,
     days: new Map(),

@@ -1,8 +1,10 @@
 /** Writes what the realtime feed says about a run to the cluster: its delays and its skipped stops. */
+
 import type { RailkvClient, RunDetail, RunPlan, StopDelay, StopTime } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { progressAt, takesTrainDelay } from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
+import { SKIPPED_REASON } from '../../../rules/trains/source-record.js';
 import { isServed } from '../publish/plan-difference.js';
 import type { DueDisruptions } from './disruption-ages.js';
 import type { RunState } from './run-states.js';
@@ -18,9 +20,6 @@ export interface RunChange {
   readonly change: 'cancelled' | 'stops dropped' | 'suspended';
   send(): Promise<unknown>;
 }
-
-/** The reason that passengers are given. */
-const SKIPPED_REASON = 'The train does not call at all its stations';
 
 /**
  * Returns, for each stop of the published run, its index in the static feed's trip. It is undefined for a stop that an amendment has

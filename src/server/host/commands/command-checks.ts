@@ -29,7 +29,13 @@ import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js'
 import { pausing } from './waitlist-pause.js';
 
 /** The commands and fields of ticket groups that need the newest level. */
-const NEW_FEATURES: readonly NewFeature<pb.Command>[] = [];
+const NEW_FEATURES: readonly NewFeature<pb.Command>[] = [
+  [
+    'comparing a run with its source',
+    ({ reportSource, resolveSource, amend }) =>
+      Boolean(reportSource ?? resolveSource ?? amend?.sourceRevision),
+  ],
+];
 
 export class CommandChecks {
   readonly payments: PaymentChecks;

@@ -21,6 +21,7 @@ import { purchase } from './purchase.js';
 import { setBlock, setBlockProblem } from './runs/block-commands.js';
 import { amend, publish, setSale } from './runs/operator-commands.js';
 import { setRunning } from './runs/set-running.js';
+import { reportSource, resolveSource } from './runs/source-commands.js';
 import { suspend } from './runs/suspend.js';
 import { checked, undoCheck } from './ticket-checks.js';
 import { checkedProblem, undoCheckProblem } from './validation/check-rules.js';
@@ -33,7 +34,13 @@ import {
   valueProblem,
 } from './validation/field-rules.js';
 import { moneyBackProblem, paidProblem, paymentProblem, toldProblem } from './validation/ledger-rules.js';
-import { amendProblem, runningProblem, saleProblem, suspendProblem } from './validation/life-cycle-rules.js';
+import {
+  amendProblem,
+  reportProblem,
+  runningProblem,
+  saleProblem,
+  suspendProblem,
+} from './validation/life-cycle-rules.js';
 import { linkedProblem, reviewProblem, transferProblem } from './validation/link-rules.js';
 import {
   confirmProblem,
@@ -141,6 +148,8 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<DecodedBodies[Kind]
   setRunning: { problem: runningProblem, apply: onRun(setRunning) },
   setBlock: { problem: setBlockProblem, apply: onRun(setBlock) },
   suspend: { problem: suspendProblem, apply: onRun(suspend) },
+  reportSource: { problem: reportProblem, apply: onRun(reportSource) },
+  resolveSource: { problem: ({ run }) => runProblem('run', run), apply: onRun(resolveSource) },
   checked: { problem: checkedProblem, apply: onTicket(checked) },
   undoCheck: { problem: undoCheckProblem, apply: onTicket(undoCheck) },
   seal: { problem: ({ run }) => runProblem('run', run), archive: applySeal },

@@ -19,6 +19,7 @@ import {
   refuse,
   refuseCancelled,
   refuseChanging,
+  refuseOutdated,
   refuseStopUse,
   refuseSuspended,
 } from '../refusals.js';
@@ -151,7 +152,7 @@ export function runNotFound(at: Applying, run: Run): Result {
 /** The refusals that depend only on the run and the time. */
 export function refusePlan(nowMs: number, run: Run, plan: RunPlan, wanted: pb.Purchase): Result | undefined {
   if (plan.cancelled) return refuseCancelled(plan.reason);
-  if (run.closed) return refuse('SALE_CLOSED');
+  if (run.closed) return run.isClosedByStaff ? refuse('SALE_CLOSED') : refuseOutdated();
   const inventory = run.classes.get(wanted.class);
   if (!inventory?.published) return refuse('CLASS_NOT_FOUND');
   const fromStop = wanted.fromStop;

@@ -20,6 +20,7 @@ const {
   DISRUPTIONS_ENTRY_FORMAT: DISRUPTIONS,
   TTL_ENTRY_FORMAT: TTLS,
   LEVEL_32_ENTRY_FORMAT: LEVEL_32,
+  LEVEL_33_ENTRY_FORMAT: LEVEL_33,
 } = versions;
 
 /** The first format of each command that release 0.1 did not have. The command is invalid in an older entry. */
@@ -43,6 +44,8 @@ const FIRST_FORMAT_OF: Partial<Record<CommandKind, number>> = {
   undoCheck: FACTS,
   extendHold: LEVEL_32,
   kvDeletePage: LEVEL_32,
+  reportSource: LEVEL_33,
+  resolveSource: LEVEL_33,
 };
 
 /**
@@ -116,6 +119,7 @@ const LATER: { readonly [Kind in CommandKind]?: readonly Feature<DecodedBodies[K
   ],
   setSale: [omit(LIFE_CYCLE, 'sale')],
   amend: [
+    omit(LEVEL_33, 'sourceRevision'),
     omitFromStops(TTLS, 'trainName'),
     [FACTS, (body) => Object.assign(body, { releaseBlocks: [] })],
     omitFromStops(FACTS, ...STOP_LABELS),

@@ -1,17 +1,20 @@
 /** Reads of a line: searching for trains between two stations on a date, and listing all runs page by page. */
 
 import { pb } from '../../../proto/index.js';
-import { addDays, daysAround } from '../../../rules/dates.js';
+import { addDays, DAY_MS, daysAround } from '../../../rules/dates.js';
 import { nearDateFilter } from '../../../rules/trains/near-date.js';
+import { labelsHashOf } from '../../../rules/trains/plan-hash.js';
 import { saleClosesMs, saleOpensMs } from '../../../rules/trains/sale-window.js';
+import { sourceChangeIn } from '../../../rules/trains/source-wire.js';
 import { labelJourney } from '../../../rules/trains/stop-labels.js';
+import { isKnownZone, dayStartMs as startOfDay } from '../../../rules/zone-offsets.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket, runBuckets } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
 import { isDate, isName } from '../commands/validation/field-rules.js';
 import { type Delays, journeyDelay } from '../delays.js';
 import { LIST_LIMIT_MAX } from '../limits.js';
-import { mayAlight, mayBoard } from '../run-plan.js';
+import { mayAlight, mayBoard, type Stop } from '../run-plan.js';
 import { type LineIndex, patternOf, type RunDate, type Train, type Trip } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import type { SaleTimes } from '../runs/sale-times.js';
@@ -232,7 +235,8 @@ export function listRuns(
       const arrivalS = stops.at(-1)!.arrivalS + (run.arrivalDelayS ?? 0);
       if (!isNear(date, dayStartMs + 1000 * stops[0]!.departureS, dayStartMs + 1000 * arrivalS)) continue;
       if (request.onlyCancelled && !cancelled) continue;
-      if (request.onlySuspended && !suspended && !suspensionLifted) continue;
+      const isListed = suspended || suspensionLifted || (request.orOutdated && isOutdated(train, run));
+      if (request.onlySuspended && !isListed) continue;
       if (runs.length === limit) return { runs, more: true };
       const summary = summaryOf(line, train, date);
       if (markEmpty || describeEmpty)
@@ -270,6 +274,19 @@ function wantedDates(
   return [...all].sort().slice(-lastDates);
 }
 
+const isOutdated = (train: Train, run: RunDate): boolean =>
+  !run.cancelled && (sourceChangeIn(run.sourceState) !== undefined || dayStartErrorOf(train, run) !== 0);
+
+/** A run without a known zone may count from any instant. */
+function dayStartErrorOf(train: Train, run: RunDate): number {
+  const { timezone } = patternOf(train, run);
+  return timezone && isKnownZone(timezone)
+    ? Math.max(-DAY_MS, Math.min(DAY_MS, run.dayStartMs - startOfDay(run.date, timezone)))
+    : 0;
+}
+
+const labelHashes = new WeakMap<readonly Stop[], string>();
+
 function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Properties {
   const run = train.dates.get(date)!;
   const { stops, timezone } = patternOf(train, run);
@@ -293,5 +310,8 @@ function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Pro
     cancelled: run.cancelled ?? false,
     suspended: run.suspended ?? false,
     suspensionLifted: run.suspensionLifted ?? false,
+    sourceState: run.sourceState ?? null,
+    labelsHash: labelHashes.getOrInsertComputed(stops, labelsHashOf),
+    dayStartErrorMs: dayStartErrorOf(train, run),
   };
 }

@@ -41,7 +41,7 @@ export function runQuestion({ run, seatMap }: pb.GetRunRequest): Question {
 
 class RunAnswer implements PreparedAnswer {
   readonly runs: readonly BucketId[];
-  /** The encoded plan. An amendment changes the line's timetable, so this object is then replaced. */
+  /** The encoded plan and source record. A change of either changes the line's timetable, so this object is then replaced. */
   #plan: Uint8Array | undefined;
 
   constructor(
@@ -69,7 +69,8 @@ class RunAnswer implements PreparedAnswer {
   }
 }
 
-function encodePlan({ plan, line, train, date }: Run): Uint8Array {
+function encodePlan(run: Run): Uint8Array {
+  const { plan, line, train, date } = run;
   if (plan === undefined)
     throw new RailkvError('RUN_NOT_FOUND', 'no such run is published: check train and date');
   return pb.GetRunResponse.encode({
@@ -89,6 +90,7 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
     })),
     cancelled: plan.cancelled,
     closedBefore: closedBefore(plan),
+    sourceRecord: run.sourceRecord,
   }).finish();
 }
 

@@ -189,9 +189,15 @@ export class LineIndex {
   removeRun(name: string, date: string): void {
     const train = this.trains.get(name) ?? fail('a retired run is not in the index of its line');
     train.dates.delete(date);
+    this.dropUnusedPatterns(name);
+    if (train.dates.size === 0) this.#removeTrain(train);
+  }
+
+  /** Removes the patterns that no date of a train uses, so that changing labels do not accumulate. */
+  dropUnusedPatterns(name: string): void {
+    const train = this.#trainOf(name);
     const used = new Set(Array.from(train.dates.values(), ({ pattern }) => pattern));
     if (used.size < train.patterns.length) this.#keepPatterns(train, used);
-    if (train.dates.size === 0) this.#removeTrain(train);
     this.#dirtyTrains.add(train);
     this.timetable = {};
   }

@@ -5,6 +5,8 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
+import { hasPendingChange, type SourceRecord } from '../../../rules/trains/source-record.js';
+import { sourceRecordFrom } from '../../../rules/trains/source-wire.js';
 import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { RowKey } from '../../state/bucket.js';
 import { damage } from '../damage.js';
@@ -14,6 +16,7 @@ import { Effects } from '../orders/amendment-effects.js';
 import type { Suspension } from '../orders/order-times.js';
 import { RunPlan } from '../run-plan.js';
 import type { Blocks } from '../seats/blocks.js';
+import { derivedRecord } from './plan-source.js';
 import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
 
 export abstract class RunState {
@@ -21,6 +24,7 @@ export abstract class RunState {
   #plan: RunPlan | undefined;
   #closed = false;
   #sale: SaleTimes | undefined;
+  #source: SourceRecord | undefined;
 
   // The latest amendment.
   #passCursor: RowKey | undefined;
@@ -45,8 +49,28 @@ export abstract class RunState {
     return this.#plan;
   }
 
-  get closed(): boolean {
+  /** Whether a person has closed the sale. */
+  get isClosedByStaff(): boolean {
     return this.#closed;
+  }
+
+  /** Whether the run's source has a change that is not applied. */
+  get contradictsSource(): boolean {
+    return this.#source !== undefined && hasPendingChange(this.#source);
+  }
+
+  /** Whether the run is off sale for either reason. */
+  get closed(): boolean {
+    return this.#closed || this.contradictsSource;
+  }
+
+  /** Undefined until a source reports on the run, or an amendment changes it. */
+  get storedSourceRecord(): SourceRecord | undefined {
+    return this.#source;
+  }
+
+  get sourceRecord(): SourceRecord {
+    return this.#source ?? derivedRecord(this.presentPlan);
   }
 
   get sale(): SaleTimes | undefined {
@@ -168,6 +192,18 @@ export abstract class RunState {
     this.isRowDirty = true;
   }
 
+  setSourceRecord(record: SourceRecord): void {
+    this.#source = record;
+    this.isRowDirty = true;
+  }
+
+  /** Replaces the plan with one that has the same versions, stops and seats, so that no order needs adjusting. */
+  restate(plan: RunPlan): void {
+    if (plan.version !== this.presentPlan.version) fail('a plan was restated with another version');
+    this.#plan = plan;
+    this.isRowDirty = true;
+  }
+
   setSaleTimes(sale: SaleTimes | undefined): void {
     this.#sale = sale;
     this.isRowDirty = true;
@@ -209,6 +245,7 @@ export abstract class RunState {
 
   protected beginDeletion(): void {
     this.#plan = undefined;
+    this.#source = undefined;
     this.#isSealed = false;
     this.#isDeleting = true;
     this.isRowDirty = true;
@@ -253,6 +290,7 @@ export abstract class RunState {
     if (!plan) throw damage('a run row without a plan');
     this.#plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
     this.#closed = closed;
+    this.#source = row.sourceRecord ? sourceRecordFrom(row.sourceRecord) : undefined;
     this.#sale = saleTimesOf(sale);
     this.#passCursor = pass ? toLatin1(pass.afterRow) : undefined;
     this.#effects = effects ? new Effects(effects) : undefined;
@@ -263,10 +301,11 @@ export abstract class RunState {
 
   protected encodeRow(blocks: Blocks): Uint8Array {
     if (this.#isDeleting) return pb.RunRow.encode({ deleting: true }).finish();
-    const { closed, passCursor, delayCursor, suspensionChanged, presentPlan: plan } = this;
+    const { passCursor, delayCursor, suspensionChanged, presentPlan: plan } = this;
     return pb.RunRow.encode({
       plan: plan.publish,
-      closed,
+      closed: this.#closed,
+      sourceRecord: this.#source ?? null,
       planVersion: plan.version,
       sale: this.#sale ?? null,
       blocks: [...blocks.all],

@@ -2,10 +2,12 @@
 
 import { pb } from '../../../../proto/index.js';
 import { hashOfPlan } from '../../../../rules/trains/plan-hash.js';
+import { sourceStateOf } from '../../../../rules/trains/source-wire.js';
 import { arrivalDelayOf } from '../../delays.js';
 import { type Result, refuse, refuseWith } from '../../refusals.js';
 import type { RunPlan } from '../../run-plan.js';
 import type { PlanSummary } from '../../runs/line-index.js';
+import { recordAfter } from '../../runs/plan-source.js';
 import type { Run } from '../../runs/run.js';
 import { saleTimesOf } from '../../runs/sale-times.js';
 import type { Applying, ApplyingCommand } from '../applying.js';
@@ -38,6 +40,17 @@ export function amend(at: ApplyingCommand, run: Run, command: pb.Amend): Result 
   if (run.plan === undefined) return runNotFound(at, run);
   const next = nextPlan(run, run.plan, command, at.nowMs, at.state.rules);
   if (!isPlan(next)) return next;
+  const { sourceRevision } = command;
+  if (sourceRevision && !(run.contradictsSource && run.sourceRecord.revision === sourceRevision))
+    return refuseWith(
+      'PLAN_CHANGED',
+      'the run may have been on sale since the preview: preview the change again',
+      {
+        planVersion: String(run.plan.version),
+      },
+    );
+  if (next.version > run.plan.version && at.state.rules.recordsSources)
+    run.setSourceRecord(recordAfter(run.sourceRecord, next));
   const released = run.blocks.all.filter(({ name }) => command.releaseBlocks.includes(name));
   for (const block of released) run.blocks.end(block);
   if (next !== run.plan) changePlan(at, run, next);
@@ -79,11 +92,18 @@ function openingsOf({ sale }: Run): PlanSummary {
   };
 }
 
-function summaryOf({ presentPlan: plan, suspension, isSuspensionLifted }: Run): PlanSummary {
+function summaryOf({
+  presentPlan: plan,
+  suspension,
+  isSuspensionLifted,
+  storedSourceRecord: record,
+}: Run): PlanSummary {
+  const { source } = record ?? plan.publish;
   const { hash: planHash, version: planVersion, cancelled } = plan;
   return {
     planHash,
-    ...(plan.publish.source && { source: plan.publish.source }),
+    ...(source && { source }),
+    ...(record && { sourceState: sourceStateOf(record) }),
     ...(planVersion > 1 && { publishedHash: plan.at(1).hash, planVersion, cancelled }),
     ...(suspension && { suspended: true }),
     ...(isSuspensionLifted && { suspensionLifted: true }),
@@ -94,7 +114,7 @@ export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale): Res
   if (run.plan === undefined) return runNotFound(at, run);
   if (command.sale) return setSaleTimes(at, run, command.sale);
   const open = command.open;
-  if (open !== run.closed) return {};
+  if (open !== run.isClosedByStaff) return {};
   run.setSale(open);
   at.state.runs.touch(run);
   const kind = open ? pb.EventKind.EVENT_KIND_SALE_OPENED : pb.EventKind.EVENT_KIND_SALE_CLOSED;

@@ -11,7 +11,7 @@ import {
   STOPS_MAX,
 } from '../../limits.js';
 import { countProblem, isName, type Problem, runProblem } from './field-rules.js';
-import { coachesProblem, stopsProblem } from './plan-rules.js';
+import { coachesProblem, planProblem, stopsProblem } from './plan-rules.js';
 
 const REASON = new RegExp(`^[^\\p{Cc}\\p{Cs}]{1,${AMENDMENT_REASON_LENGTH_MAX}}$`, 'u');
 const REASON_PROBLEM: Problem = {
@@ -63,6 +63,14 @@ export function amendProblem(amend: pb.Amend): Problem | undefined {
   return (
     (stops.length > 0 ? stopsProblem(stops) : undefined) ??
     (added.length > 0 ? coachesProblem(added, 'add_coaches') : undefined)
+  );
+}
+
+export function reportProblem({ run, source, plan }: pb.ReportSource): Problem | undefined {
+  if (!isName(source)) return { field: 'source', message: 'must be 1 to 64 printable characters' };
+  return (
+    runProblem('run', run) ??
+    (plan ? (planProblem(plan) ?? saleProblem(plan.sale, plan.stops.length)) : undefined)
   );
 }
 

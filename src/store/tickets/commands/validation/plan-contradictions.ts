@@ -14,20 +14,25 @@ type Stops = readonly pb.StopTime[];
 const EARLIEST_ZONE_MS = -14 * 3_600_000;
 const LATEST_ZONE_MS = 12 * 3_600_000;
 
-export function planContradiction({ publish, amend }: pb.Command): Problem | undefined {
-  if (publish) return dayProblem(publish) ?? stationProblem(publish.stops) ?? journeyProblem(publish);
+export function planContradiction({ publish, amend, reportSource }: pb.Command): Problem | undefined {
+  if (reportSource?.plan) return dayProblem(reportSource.plan, reportSource.run);
+  if (publish)
+    return dayProblem(publish, publish.run) ?? stationProblem(publish.stops) ?? journeyProblem(publish);
   return amend ? stationProblem(amend.stops) : undefined;
 }
 
 /** A plan without a zone may count from the start of its date in any zone. */
-function dayProblem({ run, timezone, dayStartMs: givenMs }: pb.Publish): Problem | undefined {
+function dayProblem(
+  { timezone, dayStartMs: givenMs }: pb.Publish,
+  run: pb.RunKey | null | undefined,
+): Problem | undefined {
   const date = run?.date ?? '';
   const startMs = dayStartMs(date, timezone);
   const offMs = givenMs - startMs;
   if (timezone ? offMs === 0 : offMs >= EARLIEST_ZONE_MS && offMs <= LATEST_ZONE_MS) return undefined;
   return {
     field: 'day_start_ms',
-    message: `is ${instant(givenMs)}, but the day ${date} in ${timezone || 'UTC'} starts at ${instant(startMs)}, which is noon minus 12 hours: omit dayStartMs in the SDK, or pass that time`,
+    message: `is ${instant(givenMs)}, but the day ${date} in ${timezone || 'UTC'} starts at ${instant(startMs)}, which is noon minus 12 hours: omit dayStartMs in the SDK, or pass that time. If railkv computed the value, the sender and the leader have different time zone data: run the same release of Node.js on both`,
   };
 }
 

@@ -10,7 +10,8 @@ import { STOP_TIME_S_MAX } from '../../limits.js';
 import type { Problem } from './field-rules.js';
 
 export function timeProblem({
-  publish,
+  reportSource,
+  publish = reportSource?.plan,
   amend,
   suspend,
   setSale,
