@@ -129,7 +129,15 @@ export class RunHistory {
     await old.tickets.amend({ run, baseVersion, reason: 'Correction', stops: model.stops });
     await this.#untilSettled(detail, () => true);
     const { directory } = cluster.options;
-    cluster.nodes.railkv('archive', 'archive', '--keep', '2d', '--cluster', cluster.nodes.seeds.join());
+    cluster.nodes.railkv(
+      'archive',
+      'archive',
+      '--keep',
+      '2d',
+      '--single-copy',
+      '--cluster',
+      cluster.nodes.seeds.join(),
+    );
     const read = async () => {
       const files = await findArchived(join(directory, 'archive'), { ...run, orderId: ARCHIVED_BUYER });
       const { accounts } = await readLedgerFile(join(directory, 'bank'));
