@@ -19,7 +19,7 @@ const NOT_FAST = [
   'test/{security,web}/**/*.test.ts',
   'test/portability.test.ts',
   'test/rig/scenes.test.ts',
-  'test/sim/{sim,regressions,railway/railway,reverts/reverts,repeats/repeats,floor/floor,disasters/disasters,interruptions/interruptions}.test.ts',
+  'test/sim/{sim,regressions,railway/railway,reverts/reverts,repeats/repeats,timetables/timetables,floor/floor,disasters/disasters,interruptions/interruptions}.test.ts',
   'test/sim/lasting/*.test.ts',
   'bench/{builds,day,failover,overload,peers,sustained,web}.test.ts',
   'examples/**/*.test.ts',

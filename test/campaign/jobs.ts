@@ -109,6 +109,7 @@ const SIMULATIONS: readonly (readonly [
   ['advice', '--advice', 1, src('health/', 'shard/driver/')],
   ['disasters', '--disasters', 2, [...RECOVERY, ...PLACEMENT, ...src('health/')]],
   ['repeats', '--repeats', 1, src('store/tickets/', 'store/state/', 'client/delivery/')],
+  ['timetables', '--timetables', 1, src('railway/timetable/', 'rules/trains/', 'store/tickets/')],
   ['floor', '--floor', 1, [...src('server/host/floor/', 'server/host/peers/', 'shard/'), ...STORAGE]],
   ['overload', '--overload', 1, src('edge/admission/')],
 ];

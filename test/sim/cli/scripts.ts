@@ -31,6 +31,10 @@ export const SCRIPTS = {
     help: 'callers repeat their request ids hours later, across splits, moves and restarts',
     load: async () => (await import('../repeats/repeats.js')).simulateRepeats,
   },
+  timetables: {
+    help: 'a feed and its runs change in random order, while imports and followers run under faults',
+    load: async () => (await import('../timetables/timetables.js')).simulateTimetables,
+  },
   floor: {
     help: 'the disks of older releases are opened, and reach the lowest supported level under faults',
     load: async () => (await import('../floor/floor.js')).simulateFloor,

@@ -32,7 +32,7 @@ export type Where = (typeof PLACES)[number];
  * `target` simulates backup processes at a target that damages its objects. `reverts` reverts a node to an image of its disk.
  * `lasting` lets faults last, and judges the status. `advice` follows its steps. `disasters` loses disks, and follows the manual.
  * `interruptions` interrupts the order service between two writes. `lookup` types what tickets show into every search.
- * `years` counts the rows of a railway over two years. `repeats` repeats request ids after hours. `floor` opens the disks of older releases.
+ * `years` counts the rows of a railway over two years. `repeats` repeats request ids after hours. `timetables` changes a feed and its runs. `floor` opens the disks of older releases.
  */
 const STAGES = [
   'nodes',
@@ -48,6 +48,7 @@ const STAGES = [
   'lookup',
   'years',
   'repeats',
+  'timetables',
   'floor',
 ] as const;
 export type Stage = (typeof STAGES)[number];

@@ -54,6 +54,7 @@ export const BUDGET: Readonly<Record<Stage, number>> = {
   lookup: 20,
   years: 1,
   repeats: 20,
+  timetables: 40,
   floor: 60,
   reverts: 120,
 };
@@ -79,7 +80,7 @@ export async function runPlanted(options: PlantedOptions): Promise<boolean> {
   const workshop = new Workshop(project);
   try {
     write(
-      `${bugs.length} planted bugs, ${jobs} at a time; at most ${BUDGET.nodes} seeds of whole nodes, ${BUDGET.core} of cores, ${BUDGET.overload} of floods, ${BUDGET.target} of backup targets, ${BUDGET.reverts} of reverts, ${BUDGET.lasting} of lasting faults, ${BUDGET.advice} of followed advice, ${BUDGET.disasters} of disasters, ${BUDGET.interruptions} of interrupted orders, ${BUDGET.lookup} of lookups, ${BUDGET.repeats} of repeats, ${BUDGET.floor} of the floor or ${BUDGET.railway} of the railway each, from ${firstSeed} on`,
+      `${bugs.length} planted bugs, ${jobs} at a time; at most ${BUDGET.nodes} seeds of whole nodes, ${BUDGET.core} of cores, ${BUDGET.overload} of floods, ${BUDGET.target} of backup targets, ${BUDGET.reverts} of reverts, ${BUDGET.lasting} of lasting faults, ${BUDGET.advice} of followed advice, ${BUDGET.disasters} of disasters, ${BUDGET.interruptions} of interrupted orders, ${BUDGET.lookup} of lookups, ${BUDGET.repeats} of repeats, ${BUDGET.timetables} of timetables, ${BUDGET.floor} of the floor or ${BUDGET.railway} of the railway each, from ${firstSeed} on`,
     );
     write(row('bug', 'found by', 'seeds', 'runs'));
     const found = new Map<PlantedBug, number>();

@@ -68,6 +68,8 @@ async function run(search: Search, seed: number): Promise<{ readonly failure: Fa
     return await (await import('../interruptions/interruptions.js')).simulateInterruptions(seed);
   if (stage === 'disasters') return await (await import('../disasters/disasters.js')).simulateDisaster(seed);
   if (stage === 'lookup') return await (await import('../lookup/lookup.js')).simulateLookups(seed);
+  if (stage === 'timetables')
+    return await (await import('../timetables/timetables.js')).simulateTimetables(seed);
   if (stage === 'years') return await (await import('../years/years.js')).simulateYears(seed);
   if (stage === 'railway') return await (await import('../railway/railway.js')).simulateRailway(seed);
   return stage === 'core' ? simulateCore(seed) : await simulate(seed, optionsOf(search));

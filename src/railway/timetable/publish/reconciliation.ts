@@ -71,14 +71,17 @@ export class Reconciliation {
     else tally.overridden.push(name);
   }
 
-  /** Reconciles a run that the timetable does not have. A closed run without tickets needs nothing. */
+  /** Reconciles a run that the timetable does not have. A closed run is reported too, because staff may open it again. */
   async compareMissing(there: RunSummary): Promise<void> {
     if (there.cancelled || there.arrivalMs <= this.options.nowMs()) return;
     const run = await this.#read(there);
+    if (run.cancelled) return;
+    const { tally } = this;
+    if (!(await this.#report(there, run, undefined)))
+      return void tally.overridden.push(describeRunKey(there.run));
     const hasTickets = run.inventory.some(({ held, sold }) => [...held, ...sold].some((seats) => seats > 0));
-    if (run.cancelled || !(run.open || run.sourceChange || hasTickets)) return;
-    if (await this.#report(there, run, undefined)) this.tally.cancelled.push(there.run);
-    else this.tally.overridden.push(describeRunKey(there.run));
+    // Where the import cannot take a run off sale, closing its sale is enough.
+    if (run.open || hasTickets || this.#stops(there)) tally.cancelled.push(there.run);
   }
 
   #read({ run }: RunSummary): Promise<RunDetail> {
@@ -91,6 +94,11 @@ export class Reconciliation {
 
   #owns({ source }: RunSummary): boolean {
     return source === undefined ? this.options.adopts === true : source === this.options.source;
+  }
+
+  /** Whether a change of the timetable takes the run off sale. */
+  #stops(there: RunSummary): boolean {
+    return this.#owns(there) && this.#covers(there.run.date) && this.#canReport;
   }
 
   /** @returns whether the timetable has a change that is not applied */
@@ -109,7 +117,7 @@ export class Reconciliation {
     const isNews = isRestated || (owns && (after !== before || there.isAgreed === undefined));
     if (isCovered && isNews) await this.#send(there, plan);
     if (change === undefined) return false;
-    if (owns && isCovered && this.#canReport) tally.offSale.push(there.run);
+    if (this.#stops(there)) tally.offSale.push(there.run);
     else if (owns && !isCovered) tally.doubted.push(there.run);
     return true;
   }
