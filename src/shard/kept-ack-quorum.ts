@@ -40,8 +40,7 @@ export function keptAfter(
   { ackQuorum, keptAckQuorum = 0, intent }: PlacedGroup,
   report: pb.GroupReport,
 ): Pick<PlacedGroup, 'keptAckQuorum'> {
-  const now = report.ackQuorum;
-  const reported = report.keptAckQuorum;
+  const { ackQuorum: now, keptAckQuorum: reported } = report;
   const kept = reported > 0 ? reported : now === ackQuorum ? keptAckQuorum : 0;
   return kept > now && intent === undefined ? { keptAckQuorum: kept } : {};
 }

@@ -8,7 +8,7 @@ import { isText, type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
 
 export function setLeaderZone(state: PlacementState, asked: pb.SetLeaderZoneRequest): PlacementAnswer {
-  const [line, zone] = [asked.line, asked.zone];
+  const { line, zone } = asked;
   const refusal = check(state, line, zone);
   if (refusal !== undefined) return refusal;
   state.setLeaderZone(line, zone);

@@ -212,7 +212,7 @@ export function updateOperators(
   { timeMs }: EntryEnvelope,
 ): PlacementAnswer {
   for (const update of asked.updates) {
-    const [doing, waitsFor] = [update.doing, update.waitsFor];
+    const { doing, waitsFor } = update;
     if (!isText(doing, TEXT_BYTES_MAX) || !isText(waitsFor, TEXT_BYTES_MAX)) continue;
     const progress = { step: update.step, doing, waitsFor };
     const operator = state.operators.update(update.operatorId, progress, timeMs);

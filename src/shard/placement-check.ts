@@ -44,9 +44,7 @@ export function refuse(reason: Reason, message: string): PlacementRefusal {
 const invalid = (message: string): PlacementRefusal => refuse('INVALID_REQUEST', message);
 
 export function checkBootstrap(asked: pb.BootstrapCluster): PlacementRefusal | undefined {
-  const nodes = asked.nodes;
-  const replicas = asked.defaultReplicas;
-  const ackQuorum = asked.defaultAckQuorum;
+  const { nodes, defaultReplicas: replicas, defaultAckQuorum: ackQuorum } = asked;
   if (!isIdentifier(asked.clusterId)) return invalid('the cluster id is empty or not printable');
   const untrusted = trustedAgenciesProblem(asked.trustedAgencies?.names ?? []);
   if (untrusted !== undefined) return invalid(untrusted);
@@ -96,7 +94,7 @@ export function checkLabels(
 export function checkJoin(node: pb.NodeDescriptor): PlacementRefusal | undefined {
   const wrong = checkNode(node);
   if (wrong !== undefined) return wrong;
-  const [peer, client] = [node.peerAddress, node.clientAddress];
+  const { peerAddress: peer, clientAddress: client } = node;
   if (peer === '' || client === '' || peer === client)
     return invalid(`node ${node.nodeId} needs two addresses, one for its peers and one for clients`);
   if (!isIdentifier(node.joinId) || !isText(node.version, NAME_BYTES_MAX))

@@ -267,8 +267,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const revision = 1;
     const level = levelFromWire(asked.level);
     const nodes = asked.nodes.map((wire) => ({ ...nodeFromWire(wire), revision, level }));
-    const defaultReplicas = asked.defaultReplicas;
-    const ackQuorum = asked.defaultAckQuorum;
+    const { defaultReplicas, defaultAckQuorum: ackQuorum } = asked;
     for (const node of nodes) this.#state.putNode(node);
     const placement = placementGroup(nodes, timeMs);
     const loads = new Loads(nodes, [placement]);

@@ -8,7 +8,7 @@ import { formatDigest } from '../../src/store/state/digest.js';
 import { lineBucket } from '../../src/store/tickets/buckets.js';
 import { askChange, changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { publish, purchase } from '../sim/sample-commands.js';
 import { at, onSale, runOf } from '../sim/split-world.js';
 
@@ -40,9 +40,7 @@ async function splitWithoutOne(
 ): Promise<{ child: number; behind: SimNode }> {
   const made = await onSale({ limits: { logKeepEntries: 1, checkpointAgeMs: 500 }, ...options });
   cluster = made.cluster;
-  await ask(cluster, (operations, caller) =>
-    operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-  );
+  await pauseScheduling(cluster);
   const { group } = made;
   const behind = follower(group);
   behind.kill();

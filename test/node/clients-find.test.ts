@@ -5,12 +5,11 @@
 
 import { afterEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
-import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import { CLUSTER_NAME } from '../sim/client-transport.js';
 import type { Cluster } from '../sim/cluster.js';
 import { dial } from '../sim/connect-over.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 
 let cluster: Cluster;
@@ -53,9 +52,7 @@ async function replaceAll(): Promise<void> {
     ['n2', 'n5'],
     ['n3', 'n6'],
   ] as const;
-  await ask(cluster, (operations, caller) =>
-    operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-  );
+  await pauseScheduling(cluster);
   await joinAll();
   for (const [fromNodeId, toNodeId] of PAIRS)
     for (const each of [0, group])

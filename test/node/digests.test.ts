@@ -3,11 +3,11 @@
  * it.
  */
 import { describe, expect, it } from 'vitest';
-import { pb } from '../../src/proto/index.js';
+import type { pb } from '../../src/proto/index.js';
 import { lineBucket } from '../../src/store/tickets/buckets.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { purchase, RUN } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
@@ -62,9 +62,7 @@ describe('digests', () => {
   it('stop a follower with a wrong row, even across a restart, while the group keeps selling', async () => {
     const group = await withTrain();
     // Turn on maintenance, because the placement driver would otherwise replace the corrupt replica.
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     await sell(group, 1, 1);
     const [wrong] = followers(group);
     plant(wrong!, group);
@@ -130,9 +128,7 @@ describe('digests', () => {
 
   it('that differ while the third replica is still empty wait for an administrator to choose the replica to remove', async () => {
     const group = await withTrain({ limits: { ...LIMITS, logKeepEntries: 1, checkpointAgeMs: 500 } });
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     const [wrong, late] = followers(group);
     late!.kill();
     for (const id of ['order-1', 'order-2', 'order-3']) {

@@ -3,14 +3,14 @@
 import { describe, expect, it, vi } from 'vitest';
 import { sleep } from '../../src/env/sleep.js';
 import { RailkvError } from '../../src/proto/errors.js';
-import { pb } from '../../src/proto/index.js';
+import type { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
 import { decodeRecordKey } from '../../src/store/log/log-layout.js';
 import { scrubbed } from '../../src/store/testing/rows.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
 import { setSyncMs } from '../sim/lasting/lasting-faults.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { publish, purchase } from '../sim/sample-commands.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 
@@ -28,9 +28,7 @@ async function oneBehind(between: (leader: SimNode, other: SimNode) => void = ()
   const made = await onSale({ limits: { logKeepEntries: 1, checkpointAgeMs: 500 } });
   cluster = made.cluster;
   group = made.group;
-  await ask(cluster, (operations, caller) =>
-    operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-  );
+  await pauseScheduling(cluster);
   const leader = await cluster.waitForLeader(group);
   const [behind, other] = cluster.live().filter((node) => node !== leader);
   await cluster.run(2_000);

@@ -4,10 +4,9 @@
  */
 
 import { describe, expect, it, vi } from 'vitest';
-import { pb } from '../../src/proto/index.js';
 import { askChange, changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { SteadySale } from './steady-sale.js';
 
 let cluster: Cluster;
@@ -121,9 +120,7 @@ describe('a leader', () => {
     const leader = await cluster.waitForLeader(group);
     const nodeId = sale.carriers().find((id) => id !== leader.id) ?? '';
     // Turn on maintenance, because the placement driver would otherwise rebalance the leaders.
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     await changeGroup(cluster, group, { transferLeader: { nodeId } });
     await cluster.run(40_000);
     expect((await cluster.waitForLeader(group)).id).toBe(nodeId);

@@ -8,7 +8,7 @@ import type { Reason } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { askChange, changeGroup, move, type WireChange } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { SteadySale } from './steady-sale.js';
 
 let cluster: Cluster;
@@ -178,9 +178,7 @@ describe('members of a group', () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     await sale.end();
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     const away = cluster.nodes.find(
       (node) => sale.carriers().includes(node.id) && node !== cluster.leaderOf(group),
     )!;
@@ -195,9 +193,7 @@ describe('members of a group', () => {
   it('that are all new catch up a replica that was down meanwhile', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     const away = cluster.nodes.find(
       (node) => sale.carriers().includes(node.id) && node !== cluster.leaderOf(group),
     )!;
@@ -215,9 +211,7 @@ describe('members of a group', () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     // Turn on maintenance, because the placement driver would otherwise replace the replica before the test does.
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     const node = cluster.nodes.find(
       (each) => sale.carriers().includes(each.id) && each !== cluster.leaderOf(group),
     )!;
@@ -284,9 +278,7 @@ describe('a change', () => {
     const sale = await selling();
     const { group } = sale;
     await sale.end();
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     const leader = await cluster.waitForLeader(group);
     const damaged = cluster.live().find((node) => node !== leader)!;
     damaged.replica(group)?.halt('a test says so');

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
-import { ask, OPERATOR } from '../sim/operators.js';
+import { ask, OPERATOR, pauseScheduling } from '../sim/operators.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
 let cluster: Cluster;
@@ -211,9 +211,7 @@ describe('the placement driver', () => {
 
   it('moves nothing in maintenance', async () => {
     await start(5, 3, 8);
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     await cluster.join('n4', { zone: 'd' });
     await cluster.run(15_000);
     expect(copies().get('n4')).toBe(0);

@@ -13,7 +13,7 @@ import { NodeStore } from '../../src/store/node-store.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
+import { ask, pauseScheduling } from '../sim/operators.js';
 import { apply, planned, resumeSales } from '../sim/recover.js';
 import { LINE, lineEntry, purchase } from '../sim/sample-commands.js';
 import { AnsweredSales, lose } from './answered-sales.js';
@@ -189,9 +189,7 @@ describe('a line that lost two of three disks', () => {
   it('keeps the most advanced log, and the other replica keeps its data until it is replaced', async () => {
     await withTrain({ nodes: 5, replicas: 5, ackQuorum: 3 });
     // Turn on maintenance, because the placement driver would otherwise replace the replica with the shorter log.
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     await sale.buy(2);
     const leader = cluster.leaderOf(group)!;
     const [behind, ahead, ...rest] = cluster.live().filter((node) => node !== leader);

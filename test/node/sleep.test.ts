@@ -1,10 +1,9 @@
 /** Tests that groups quiesce although a node is down for a long time, and that nothing is lost when it returns. */
 
 import { describe, expect, it } from 'vitest';
-import { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { purchase } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
@@ -109,9 +108,7 @@ describe('a group with a dead replica', () => {
 describe('a group with an unresponsive replica on a live node', () => {
   async function withMaintenance(nodes: number): Promise<void> {
     ({ cluster, group } = await trainOnSale({ nodes }));
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
   }
 
   it('keeps contacting a replica that could not start for minutes, until it starts', async () => {

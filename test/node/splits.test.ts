@@ -12,7 +12,7 @@ import { formatDigest } from '../../src/store/state/digest.js';
 import { TABLE_DIGESTS } from '../../src/store/state/physical-key.js';
 import { askChange, changeGroup } from '../sim/change-group.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
-import { ask } from '../sim/operators.js';
+import { pauseScheduling } from '../sim/operators.js';
 import { LINE } from '../sim/sample-commands.js';
 import { at, Crowd, connect, DATES, onSale, runOf, soldOf, TRAINS } from '../sim/split-world.js';
 
@@ -328,9 +328,7 @@ describe('a split', () => {
     const made = await onSale({ nodes: 4 });
     cluster = made.cluster;
     // Turn on maintenance, because the placement driver would otherwise replace the stale replica.
-    await ask(cluster, (operations, caller) =>
-      operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
-    );
+    await pauseScheduling(cluster);
     const { group } = made;
     const stale = cluster
       .live()

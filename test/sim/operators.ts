@@ -1,5 +1,7 @@
 /** Sends an administrator's requests to the placement driver on the leader of group 0, and retries while there is no leader. */
+
 import { RailkvError } from '../../src/proto/errors.js';
+import { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import type { OperationsService } from '../../src/server/node-api.js';
 import type { Cluster } from './cluster.js';
@@ -22,3 +24,9 @@ export async function ask<Answer>(
     }
   }
 }
+
+/** Turns maintenance on, so that the placement driver does not undo what a test arranges. */
+export const pauseScheduling = (cluster: Cluster): Promise<unknown> =>
+  ask(cluster, (operations, caller) =>
+    operations.setMaintenance(caller, new pb.SetMaintenanceRequest({ on: true }), 1e15),
+  );

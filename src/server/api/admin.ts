@@ -140,8 +140,7 @@ export class NodeAdminService implements AdminService {
   }
 
   async *scanReplica(request: pb.ScanReplicaRequest): AsyncIterable<pb.SnapshotChunk.$Properties> {
-    const group = request.group;
-    const minIndex = request.minIndex;
+    const { group, minIndex } = request;
     const { host, checks, exports } = this.node.core;
     const { clock } = this.node.core.env;
     const replica = host.get(group);

@@ -251,8 +251,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     const bucket = runBucket(wanted.run.line, wanted.run.train, wanted.run.date);
     const run = this.state.runs.peek(bucket);
     const inventory = run?.classes.get(wanted.class);
-    const from = wanted.fromStop;
-    const to = wanted.toStop;
+    const { fromStop: from, toStop: to } = wanted;
     if (run === undefined || inventory === undefined || from >= to || to > inventory.segments)
       return undefined;
     const timeMs = Math.max(nowMs, this.state.timeMs);

@@ -77,8 +77,7 @@ export function changeOrdered(
   if (addLearner) return { kind: 'addReplica', node: addLearner.nodeId, learner: true, ackQuorum };
   if (catchUp) return { kind: 'catchUp', node: catchUp.nodeId };
   if (joint) {
-    const to = joint.addNodeId;
-    const from = joint.removeNodeId;
+    const { addNodeId: to, removeNodeId: from } = joint;
     if (to === '')
       return from === '' ? undefined : { kind: 'removeReplica', node: from, ackQuorum, confVersion, surplus };
     if (from === '') return { kind: 'addReplica', node: to, learner: false, ackQuorum };

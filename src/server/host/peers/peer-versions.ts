@@ -51,8 +51,7 @@ export class PeerVersions {
         message: `node ${nodeId} (railkv ${version}) cannot run beside ${peer}: stop all nodes, and then start them all with railkv ${version}`,
       };
     }
-    const max = hello.protocolMax;
-    const min = hello.protocolMin;
+    const { protocolMax: max, protocolMin: min } = hello;
     if (max >= protocolMin && min <= protocolMax) return undefined;
     return {
       reason: 'PROTOCOL',

@@ -56,8 +56,7 @@ export class StepOrders {
       const group = order.group;
       const replica = this.node.host.get(group);
       if (replica === undefined || !replica.isCurrentLeader) continue;
-      const operatorId = order.operatorId;
-      const step = order.step;
+      const { operatorId, step } = order;
       const held = this.#taken.get(group);
       if (operatorId <= (this.#cancelled.get(group) ?? -1) || operatorId < (held?.operatorId ?? 0)) continue;
       // A cancellation names the step that group 0 has recorded, which may be below the step that was ordered.

@@ -30,7 +30,7 @@ export class LogReaders {
 
   /** @throws RailkvError INVALID_REQUEST, or SERVER_BUSY if too many snapshots are being saved */
   pin(request: pb.LogPins): void {
-    const [id, groups, indexes] = [request.snapshot, request.groups, request.indexes];
+    const { snapshot: id, groups, indexes } = request;
     if (id.length > SNAPSHOT_ID_LENGTH_MAX || groups.length !== indexes.length)
       throw new RailkvError(
         'INVALID_REQUEST',

@@ -28,8 +28,7 @@ export class SnapshotExports {
     request: pb.PullSnapshotRequest,
     isUrgent = false,
   ): AsyncIterable<pb.SnapshotChunk.$Properties> {
-    const group = request.group;
-    const minIndex = request.minIndex;
+    const { group, minIndex } = request;
     /** The receiving replica, or 0 if the receiver is not a member of the group. */
     const to = request.replicaId;
     const replica = this.node.host.get(group);

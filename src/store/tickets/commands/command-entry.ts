@@ -157,8 +157,7 @@ const NO_HASH: CommandHash = { low: 0, high: 0 };
 const CALLER = new RegExp(`^\\P{Cs}{0,${CALLER_LENGTH_MAX}}$`, 'u');
 
 function decodeOne(enveloped: pb.EnvelopedCommand, format: number): DecodedCommand {
-  const bytes = enveloped.command;
-  const caller = enveloped.caller;
+  const { command: bytes, caller } = enveloped;
   let command: pb.Command | undefined;
   try {
     command = pb.Command.decode(bytes);

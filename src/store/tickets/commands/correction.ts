@@ -54,7 +54,7 @@ export function correctionSeatsFor(
   old: Order,
   wanted: pb.Purchase,
 ): number[] | Result {
-  const [className, fromStop, toStop] = [wanted.class, wanted.fromStop, wanted.toStop];
+  const { class: className, fromStop, toStop } = wanted;
   const passengers = wanted.passengers;
   const { inventory, blocks } = classWithout(run, className, old);
   const quota = (): readonly number[] => blocks.quotaSeats(className, fromStop, toStop);

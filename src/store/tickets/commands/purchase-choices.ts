@@ -44,9 +44,7 @@ export function seatsFor(
   wanted: pb.Purchase,
   company: Company | undefined,
 ): number[] | Result {
-  const from = wanted.fromStop;
-  const to = wanted.toStop;
-  const passengers = wanted.passengers;
+  const { fromStop: from, toStop: to, passengers } = wanted;
   if (!passengers[0]?.seat) {
     const party = passengers.map(preferenceOf);
     if (quota.length === 0) return inventory.choose(from, to, party, company) ?? refuse('SOLD_OUT');

@@ -44,9 +44,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase): Re
   if (corrected !== undefined && !('outcome' in corrected)) return corrected;
   const doubled = refusePassengers(at, run, wanted, corrected);
   if (doubled !== undefined) return doubled;
-  const className = wanted.class;
-  const fromStop = wanted.fromStop;
-  const toStop = wanted.toStop;
+  const { class: className, fromStop, toStop } = wanted;
   const inventory = run.classes.get(className) ?? fail('the class was checked');
   const passengers = wanted.passengers.map(({ passengerId }) => passengerId);
   serveWaitlist(at, run); // `refusePassengers` may have ended an order, whose seats go to waiters first
@@ -155,8 +153,7 @@ export function refusePlan(nowMs: number, run: Run, plan: RunPlan, wanted: pb.Pu
   if (run.closed) return run.isClosedByStaff ? refuse('SALE_CLOSED') : refuseOutdated();
   const inventory = run.classes.get(wanted.class);
   if (!inventory?.published) return refuse('CLASS_NOT_FOUND');
-  const fromStop = wanted.fromStop;
-  const toStop = wanted.toStop;
+  const { fromStop, toStop } = wanted;
   if (fromStop >= toStop) return refuse('FROM_NOT_BEFORE_TO');
   if (run.suspension !== undefined) return refuseSuspended(run.suspension.reason);
   const refused =

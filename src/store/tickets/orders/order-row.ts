@@ -31,8 +31,7 @@ import { storedTerms } from './stored-terms.js';
 
 export function decodeOrder(row: pb.OrderRow): Order {
   const states = [...row.states];
-  const passengers = row.passengers;
-  const seats = row.seats;
+  const { passengers, seats } = row;
   if (!states.every(isTicketStatus)) throw damage('an order row with an unknown ticket state');
   const isUnserved = row.wasQueued && seats.length === 0 && !states.includes(SOLD);
   if (
@@ -112,8 +111,7 @@ const isDebtState = (state: number): state is DebtState =>
   state === REFUND_PENDING || state === REFUND_DONE || state === REFUND_FAILED;
 
 function decodeMoney(row: pb.MoneyRow, tickets: number): Money {
-  const state = row.state;
-  const fares = row.fares;
+  const { state, fares } = row;
   if (!isMoneyState(state) || (fares.length !== tickets) !== (state === 0))
     throw damage('an order row whose money does not match its tickets');
   return {

@@ -19,7 +19,7 @@ export function runsAfter(
   cursor: pb.AvailabilityCursor,
   dates: ReadonlySet<string>,
 ): RunRevision[] {
-  const [after, nextRun] = [cursor.revision, cursor.nextRun];
+  const { revision: after, nextRun } = cursor;
   state.runs.updateLineIndexes();
   return state.groupLines.names
     .flatMap((line) => changedOnDates(state.line(line), nextRun === '' ? after : after - 1, dates))

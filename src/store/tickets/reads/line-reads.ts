@@ -220,8 +220,7 @@ export function listRuns(
     if (date && !isDate(date))
       refuseProblem({ field, message: 'must be empty or a date such as 2026-12-01' });
   const isNear = nearDateFilter(request.nearDate);
-  const afterTrain = request.afterTrain;
-  const afterDate = request.afterDate;
+  const { afterTrain, afterDate } = request;
   const runs: pb.RunSummary.$Properties[] = [];
   const trains = machine.state.line(line).inOrder();
   const wanted = wantedDates(trains, request);

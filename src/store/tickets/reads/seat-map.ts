@@ -5,7 +5,7 @@ import type { Run } from '../runs/run.js';
 
 /** @throws RailkvError INVALID_REQUEST if the run does not have the journey */
 export function seatMapOf(run: Run, journey: pb.SeatMapRequest): pb.SeatMap {
-  const [from, to] = [journey.fromStop, journey.toStop];
+  const { fromStop: from, toStop: to } = journey;
   const { segments } = run.presentPlan;
   if (from >= to || to > segments)
     throw new RailkvError(

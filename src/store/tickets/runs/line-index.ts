@@ -124,8 +124,7 @@ export class LineIndex {
   }
 
   #adoptDue(key: RowKey, row: pb.DueRow): void {
-    const train = row.train;
-    const date = row.date;
+    const { train, date } = row;
     this.due.set(key, {
       bucket: runBucket(this.line, train, date),
       train,

@@ -49,7 +49,7 @@ export function exchangeSeatsFor(
   old: Order,
   wanted: pb.Purchase,
 ): { seats: number[] | Result; borrowed?: Borrowed } | undefined {
-  const [from, to, passengers] = [wanted.fromStop, wanted.toStop, wanted.passengers];
+  const { fromStop: from, toStop: to, passengers } = wanted;
   const { className, fromStop, toStop } = run.stretchOf(old);
   const [boughtFrom, boughtTo] = [Math.max(from, fromStop), Math.min(to, toStop)];
   if (className !== wanted.class || boughtFrom >= boughtTo) return undefined;

@@ -114,7 +114,7 @@ export const isPlan = (found: RunPlan | Result): found is RunPlan => found insta
 
 /** @returns all coaches of the amended plan, or none if they do not change */
 function nextCoaches(plan: RunPlan, amend: pb.Amend): pb.Coach[] | Result {
-  const [added, removed] = [amend.addCoaches, amend.removeCoaches];
+  const { addCoaches: added, removeCoaches: removed } = amend;
   if (added.length + removed.length === 0) return [];
   const numbers = plan.coaches.map(({ number }) => number);
   const unknown = removed.find((number) => !numbers.includes(number));

@@ -39,7 +39,7 @@ export function amendProblem(amend: pb.Amend): Problem | undefined {
   const problem =
     runProblem('run', amend.run) ?? countProblem('since_ms', amend.sinceMs, 0, Number.MAX_SAFE_INTEGER);
   if (problem !== undefined) return problem;
-  const [stops, added, removed] = [amend.stops, amend.addCoaches, amend.removeCoaches];
+  const { stops, addCoaches: added, removeCoaches: removed } = amend;
   const isEmpty = stops.length + added.length + removed.length === 0;
   const released = amend.releaseBlocks;
   if (released.length > (isEmpty ? 0 : BLOCKS_MAX) || !released.every(isName))
@@ -83,7 +83,7 @@ export function suspendProblem({ run, action, reason, sinceMs }: pb.Suspend): Pr
 
 export function runningProblem({ run, delays }: pb.SetRunning): Problem | undefined {
   if (!delays) return { field: 'delays', message: 'is missing' };
-  const [arrivalS, departureS] = [delays.arrivalS, delays.departureS];
+  const { arrivalS, departureS } = delays;
   if (arrivalS.length > STOPS_MAX || arrivalS.length !== departureS.length)
     return { field: 'delays', message: 'must have an arrival and a departure for each stop, or none' };
   if ([...arrivalS, ...departureS].some((delayS) => delayS > DELAY_S_MAX))

@@ -43,8 +43,7 @@ export function stopsProblem(stops: readonly pb.StopTime[]): Problem | undefined
         field,
         message: 'must have a line name, headsign and platform of at most 64 printable characters',
       };
-    const arrival = stop.arrivalS;
-    const departure = stop.departureS;
+    const { arrivalS: arrival, departureS: departure } = stop;
     if (departure > STOP_TIME_S_MAX)
       return { field: `${field}.departure_s`, message: `is more than ${STOP_TIME_S_MAX / 86_400} days away` };
     if (arrival < earliest)
