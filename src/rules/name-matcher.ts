@@ -25,7 +25,8 @@ export function nameMatcher<Item>(
   return (text) => {
     const written = exact.get(text.normalize('NFC'));
     if (written !== undefined) return written;
-    const index = (folded ??= indexBy((name) => withSigns(name, searchKeys(name))));
+    folded ??= indexBy((name) => withSigns(name, searchKeys(name)));
+    const index = folded;
     return (
       withSigns(text, typedKeys(text)).flatMap((key) => (index.has(key) ? [index.get(key)] : []))[0] ?? []
     );
