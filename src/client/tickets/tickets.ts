@@ -147,8 +147,9 @@ export class Tickets extends TicketSales {
 
   /**
    * Reports how late a run is. The report replaces the previous one, unless that one is newer. Offers and orders show the delay, and a
-   * buyer is notified when it first reaches 15, 30, 60 or 120 minutes. The sale still ends at the timetabled departure.
-   * @throws RailkvError RUN_NOT_FOUND or RUN_CANCELLED.
+   * buyer is notified when it reaches 15, 30, 60 or 120 minutes (`delayed`), or shrinks by 15 minutes from the last message
+   * (`delay reduced`). The sale still ends at the timetabled departure.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or INVALID_REQUEST if the expected times run backwards.
    */
   async setDelays(run: RunKey, report: DelayReport, options: CommandOptions = {}): Promise<Replayable> {
     const { line, train, date } = run;

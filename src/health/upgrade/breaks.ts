@@ -80,6 +80,18 @@ export const BREAKS = {
     gain: 'A pipeline that checks a feed first does not go on to publish a bad one.',
     step: 'Let a script accept exit code 1 from `--dry-run`, and pass the number that the import prints as `--confirm-cancel`.',
   },
+  'delay-reduced': {
+    title:
+      'From level 33, a buyer gets the message `delay reduced` when a delay shrinks by 15 minutes, and `delayed` again if it returns.',
+    gain: 'No passenger misses a train because of an outdated message.',
+    step: 'Let your webhook receivers accept the event `railkv.order.delay_reduced`. If you have your own templates, add `delay-reduced.txt`.',
+  },
+  'backward-delays': {
+    title:
+      'A report of delays is refused if its expected times run backwards. For the SDK and gRPC, that begins with level 33.',
+    gain: 'No train is shown to arrive before it leaves.',
+    step: 'In `tickets.setDelays`, carry a delay on to the later stops for which you have no estimate, instead of passing 0.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -1,6 +1,11 @@
 /** How late and how full a run is, and how a person's report changes its delays. The CLI, the console and the staff site share these. */
 import { RailkvError, type RunDetail, type StopDelay } from '../../client/index.js';
-import { progressAt, takesTrainDelay } from '../../rules/trains/expected-times.js';
+import {
+  type BackwardTime,
+  backwardTime,
+  progressAt,
+  takesTrainDelay,
+} from '../../rules/trains/expected-times.js';
 import { sum } from './rules/refund-quote.js';
 
 export const ON_TIME: StopDelay = { arrivalS: 0, departureS: 0 };
@@ -39,13 +44,14 @@ export interface GivenDelay {
  * Applies each given delay from its stop on. A delay of the whole train does not make it later at stops that it has passed, because
  * journeys that have ended would become refundable.
  * @param given The delays by the index of their first stop.
- * @returns The delay at each stop, and the names of the passed stops whose times were `kept` or `moved`.
+ * @returns The delay at each stop, and the names of the passed stops whose times were `kept` or `moved`. The caller must refuse
+ *   a result with a `backward` time.
  */
 export function applyDelays(
   run: RunDetail,
   given: ReadonlyMap<number, GivenDelay>,
   nowMs: number,
-): { stops: StopDelay[]; kept: string[]; moved: string[] } {
+): { stops: StopDelay[]; kept: string[]; moved: string[]; backward: BackwardTime | undefined } {
   const progress = progressAt(run, nowMs);
   const passed = { kept: new Set<string>(), moved: new Set<string>() };
   let current: GivenDelay | undefined;
@@ -61,5 +67,8 @@ export function applyDelays(
     };
     return { arrivalS: delayOf('arrivalS'), departureS: delayOf('departureS') };
   });
-  return { stops, kept: [...passed.kept], moved: [...passed.moved] };
+  const isServed = (at: number): boolean =>
+    run.stops[at]?.boarding !== 'none' || run.stops[at].alighting !== 'none';
+  const backward = backwardTime({ ...run, delays: { stops } }, isServed);
+  return { stops, kept: [...passed.kept], moved: [...passed.moved], backward };
 }

@@ -42,6 +42,43 @@ export interface TimedRun {
 export const expectedAt = (run: TimedRun, stop: number, time: keyof StopSeconds): number =>
   expectedMs(run.dayStartMs + 1000 * (run.stops[stop]?.[time] ?? 0), run.delays?.stops[stop]?.[time]);
 
+/** An arrival at a stop, or a departure from it. */
+export interface RunEvent {
+  readonly stop: number;
+  readonly time: keyof StopSeconds;
+}
+
+/** The arrivals and departures of a run in their order. */
+export const eventsOf = ({ stops }: Pick<TimedRun, 'stops'>): RunEvent[] =>
+  stops.flatMap((_, stop) => (['arrivalS', 'departureS'] as const).map((time) => ({ stop, time })));
+
+/** An event that is expected before the one that it follows. */
+export interface BackwardTime {
+  readonly event: RunEvent;
+  readonly follows: RunEvent;
+}
+
+/** Finds the first expected time that runs backwards. It compares only the times that passengers use. */
+export function backwardTime(run: TimedRun, isServed: (stop: number) => boolean): BackwardTime | undefined {
+  const events = eventsOf(run)
+    .filter(({ stop }) => isServed(stop))
+    .slice(1, -1);
+  const timesMs = events.map(({ stop, time }) => expectedAt(run, stop, time));
+  const at = timesMs.findIndex((ms, index) => ms < (timesMs[index - 1] ?? ms));
+  return at < 0 ? undefined : { event: events[at]!, follows: events[at - 1]! };
+}
+
+/** The store records this text in a refusal. */
+export function describeBackwardTime(
+  { event, follows }: BackwardTime,
+  stops: readonly { readonly station: string; readonly name: string }[],
+): string {
+  const nameOf = ({ stop }: RunEvent): string => stops[stop]!.name || stops[stop]!.station;
+  return event.time === 'arrivalS'
+    ? `the train would arrive at ${nameOf(event)} before it leaves ${nameOf(follows)}`
+    : `the train would leave ${nameOf(event)} before it arrives there`;
+}
+
 export interface TrainProgress {
   /** The train has arrived at the stops with an index below this. */
   readonly stopsReached: number;

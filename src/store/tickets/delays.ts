@@ -8,8 +8,8 @@ import type { TimedRun } from '../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../rules/trains/run-limits.js';
 import { mayAlight, mayBoard, type RunPlan } from './run-plan.js';
 
-/** A buyer is notified when the delay of the journey first reaches each of these, in seconds. An order thus gets at most four messages. */
-const DELAY_STEPS_S = [15 * 60, 30 * 60, 60 * 60, 120 * 60];
+/** A buyer is notified when the delay of the journey reaches each of these, in seconds. */
+export const DELAY_STEPS_S = [15 * 60, 30 * 60, 60 * 60, 120 * 60];
 
 /** A report is never modified, so a reader can detect a new one by comparing references. */
 export interface Delays {
@@ -22,8 +22,8 @@ export interface Delays {
 
 export function delaysOf({ asOfMs, arrivalS, departureS, reason }: pb.Delays): Delays {
   const delays = { asOfMs, arrivalS, departureS };
-  const isLate = [...delays.arrivalS, ...delays.departureS].some((delayS) => delayS > 0);
-  return isLate ? { ...delays, reason } : onTime(delays.asOfMs);
+  const hasDelay = [...delays.arrivalS, ...delays.departureS].some((delayS) => delayS > 0);
+  return hasDelay ? { ...delays, reason } : onTime(delays.asOfMs);
 }
 
 /** The time of the report is kept, so that an older report cannot bring the delay back. */
@@ -64,6 +64,16 @@ export function reachesNewStep(previous: Delays | undefined, next: Delays): bool
     next[times].some((delayS, stop) => delayStep(delayS) > delayStep(previous?.[times][stop] ?? 0)),
   );
 }
+
+/** Whether any arrival or departure has reached the first notification threshold. */
+export const isLate = (delays: Delays | undefined): boolean =>
+  delays !== undefined && reachesNewStep(undefined, delays);
+
+/** Whether any arrival or departure is less late than in the previous report. */
+export const shrinks = (previous: Delays | undefined, next: Delays): boolean =>
+  (['arrivalS', 'departureS'] as const).some((times) =>
+    previous?.[times].some((delayS, stop) => delayS > (next[times][stop] ?? 0)),
+  );
 
 /** Whether any arrival falls into a later minute of delay than in the previous report. */
 export const arrivesLater = (previous: Delays | undefined, next: Delays): boolean =>

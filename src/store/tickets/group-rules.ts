@@ -86,6 +86,10 @@ const MARKER_OF = {
   omitsTimerEvents: ROW_LEVEL_32,
   /** An amendment updates the record of what the run's source last said. */
   recordsSources: ROW_LEVEL_33,
+  /** A buyer is notified when a delay shrinks. */
+  announcesShorterDelays: ROW_LEVEL_33,
+  /** A report of delays is refused if its expected times run backwards. */
+  refusesBackwardTimes: ROW_LEVEL_33,
 };
 
 export type GroupRules = { readonly [Rule in keyof typeof MARKER_OF]: boolean };

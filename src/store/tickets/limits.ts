@@ -61,6 +61,8 @@ export const AMENDMENTS_MAX = 16;
  * order's history, and leave no room for the message about a refund.
  */
 export const SUSPENSION_MESSAGES_MAX = 8;
+/** After this many messages about delays, an order gets only the few that `orders/delay-messages.ts` describes, for the same reason. */
+export const DELAY_MESSAGES_IN_FULL = 8;
 export const AMENDMENT_REASON_LENGTH_MAX = 200;
 /** The most seats that a run can ever have had, including those that amendments removed. */
 export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;

@@ -87,7 +87,7 @@ function compare(replica: Replica, reference: ReferenceModel): void {
     const read = readOrder(replica, order);
     expect(seatsOf(read)).toEqual(order.tickets.map(({ seat }) => seat));
     const news = (read.changes ?? []).filter(
-      ({ kind, reason }) => reason || /delayed|suspended|resumed/.test(kind ?? ''),
+      ({ kind, reason }) => reason || /delay|suspended|resumed/.test(kind ?? ''),
     );
     expect(news.map(({ kind }) => kind)).toEqual(order.news);
     expect([read.delay?.departureS ?? 0, read.delay?.arrivalS ?? 0]).toEqual(

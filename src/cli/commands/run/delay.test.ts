@@ -69,6 +69,12 @@ describe('run delay', () => {
     },
   );
 
+  it('refuses a delay with which the train would arrive before it leaves', async () => {
+    const { code, reports, stderr } = await delay('--by', '480m', '--by', 'Berlin=10m');
+    expect([code, reports]).toEqual([EXIT.usage, []]);
+    expect(stderr).toContain('the train would arrive at Berlin before it leaves Essen');
+  });
+
   it.each([['25'], ['-5m'], ['25h'], ['Bonn=5m'], ['5m', 'K=6m']])('rejects --by %s', async (...values) => {
     const { code, reports } = await delay(...values.map((value) => `--by=${value}`));
     expect([code, reports]).toEqual([EXIT.usage, []]);

@@ -2,6 +2,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { RunDetail, StopDelay } from '../../../client/index.js';
 import { applyDelays, type GivenDelay, ON_TIME } from '../../../railway/sales/run-state.js';
+import { describeBackwardTime } from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { parseDuration } from '../../../text/quantities.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -20,7 +21,9 @@ export function addDelay(parent: Command, cli: Cli) {
   const own = runOptions(
     parent
       .command('delay')
-      .description('Report how late a train is. Passengers are notified from 15 minutes on.'),
+      .description(
+        'Report how late a train is. Passengers are notified from 15 minutes on, and when the delay shrinks.',
+      ),
   )
     .requiredOption(
       '--by <[station=]duration>',
@@ -36,7 +39,7 @@ export function addDelay(parent: Command, cli: Cli) {
       'railkv run delay --train G1 --date today --by NKH=40m --by AOH=30m',
       'railkv run delay --train G1 --date today --by 0',
     ],
-    'Without a station, the delay applies from where the train is due to be now. Name a station if the train has not come so far.\nStops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
+    'Without a station, the delay applies from where the train is due to be now. Name a station if the train has not come so far.\nThe train does not otherwise become later at stops that it has passed, because journeys that have ended would become refundable.\nStops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
   );
   command.action((values) => cli.run(command, 'changes', (invocation) => delay(values, invocation)));
   return command;
@@ -88,7 +91,12 @@ function delaysAfter(
       );
     given.set(stop ?? 0, { delayS: secondsOf(value), isNamed: stop !== undefined });
   }
-  const { stops, kept, moved } = applyDelays(run, given, nowMs);
+  const { stops, kept, moved, backward } = applyDelays(run, given, nowMs);
+  if (backward !== undefined)
+    throw new UsageError(
+      `with this delay, ${describeBackwardTime(backward, run.stops)}`,
+      'give a longer delay, or correct the delay of the earlier stations with another --by',
+    );
   const warnings = [
     kept.length > 0 &&
       `the delay does not apply to the times at ${kept.join(', ')} that are past; if the train has not come so far, name the station where it is, as in --by ${shellWord(`${kept[0]}=${texts.find((text) => !text.includes('='))}`)}`,

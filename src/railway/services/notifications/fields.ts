@@ -17,7 +17,7 @@ import { FORMAT_IN } from '../../sales/texts/format.js';
 import type { Language } from '../contacts.js';
 import { ticketsOf } from './event.js';
 import { type AnyMessage, currencyOf, type LossMessage, type Message, successorOf } from './message.js';
-import { confirmsSeats, isLive } from './up-to-date.js';
+import { confirmsSeats, isAboutDelay, isLive } from './up-to-date.js';
 
 const CLASSES: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   zh: { second: '二等座', first: '一等座', business: '商务座' },
@@ -118,7 +118,7 @@ export const FIELDS = {
   printed_reference: ({ order }) => printedReference(order.reference),
   reason: ({ kind, change, order }) => {
     if (kind === 'suspended') return order.suspension?.reason ?? '';
-    return (kind === 'delayed' ? order.delay?.reason : change.reason) ?? '';
+    return (isAboutDelay(kind) ? order.delay?.reason : change.reason) ?? '';
   },
   reference: ({ order }) => order.reference,
   refundable: ({ order, change }) => {

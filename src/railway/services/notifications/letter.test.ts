@@ -121,6 +121,21 @@ describe('message templates', () => {
     expect(templates.render(message, 'en').text).toContain('Expected departure: 2026-12-22 09:00\n');
   });
 
+  it('state that a delay has become shorter, also in place of an outdated message about it', () => {
+    const changes = ['delayed', 'delay reduced'].map((kind) => ({ kind, atMs: 0 }));
+    const messages = messagesOf(orderOf('o1', changes), 'alice');
+    for (const message of messages) {
+      const { subject, text } = templates.render(message, 'en');
+      expect(subject).toContain('earlier than announced');
+      expect(text).toContain('Expected departure: 2026-12-22 09:00\n');
+      expect(templates.render(message, 'zh').subject).toContain('晚点时间缩短');
+    }
+    expect(messages.map((message) => eventOf(message, 'c').type)).toEqual([
+      'railkv.order.delayed',
+      'railkv.order.delay_reduced',
+    ]);
+  });
+
   it('do not report a failed refund that has been sent since', () => {
     const subjectIf = (state: 'failed' | 'back', ...kinds: string[]) => {
       const debts = [{ number: 1, payment: 'p1', amount: 500, state }];

@@ -16,6 +16,7 @@ export const MESSAGE_KINDS = [
   'retimed',
   'reseated',
   'delayed',
+  'delay reduced',
   'suspended',
   'resumed',
   'waiting',

@@ -41,6 +41,7 @@ const REQUEUES_MAX = 10;
 const DISRUPTIONS: readonly Message['kind'][] = [
   'connection broken',
   'delayed',
+  'delay reduced',
   'retimed',
   'suspended',
   'withdrawn',

@@ -9,7 +9,10 @@ import type { Message } from './message.js';
 
 /** Whether the message tells passengers that their tickets are valid. */
 export const confirmsSeats = ({ kind }: Message): boolean =>
-  ['sold', 'retimed', 'reseated', 'delayed', 'suspended', 'resumed'].includes(kind);
+  ['sold', 'retimed', 'reseated', 'delayed', 'delay reduced', 'suspended', 'resumed'].includes(kind);
+
+export const isAboutDelay = (kind: string): kind is 'delayed' | 'delay reduced' =>
+  kind === 'delayed' || kind === 'delay reduced';
 
 export const isLive = ({ state }: Ticket): boolean => state === 'sold' || state === 'held';
 
@@ -32,6 +35,8 @@ export function upToDate(message: Message): Message {
   }
   if (kind === 'suspended' || kind === 'resumed')
     return { ...message, kind: order.suspension === undefined ? 'resumed' : 'suspended' };
+  if (isAboutDelay(kind))
+    return { ...message, kind: order.changes?.map((each) => each.kind).findLast(isAboutDelay) ?? kind };
   if (kind === 'refund failed') {
     const refunds = order.money?.debts.filter(({ amount }) => amount === change.amount) ?? [];
     const wasSent = order.changes?.slice(revision).some((later) => later.kind === 'money back') === true;

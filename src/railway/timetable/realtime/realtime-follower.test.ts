@@ -199,6 +199,21 @@ describe('delays from a realtime feed', () => {
     },
   );
 
+  it('run forwards, although the feed lets the train arrive before it leaves', async () => {
+    const railway = new Railway();
+    await railway.poll([
+      stopping({ stopSequence: 1, departure: { delay: 3600 } }, { stopSequence: 5, arrival: { delay: 0 } }),
+    ]);
+    expect(railway.delays).toBe('60/60 40/38 0/0 0/0');
+  });
+
+  it('shorten a stored delay that a new prediction for a later stop contradicts', async () => {
+    const railway = new Railway();
+    await railway.poll([stopping({ stopSequence: 1, departure: { delay: 3600 } })]);
+    await railway.poll([stopping({ stopSequence: 5, arrival: { delay: 600 } })]);
+    expect(railway.delays).toBe('30/30 10/10 10/10 10/10');
+  });
+
   it('count the stop updates that identify no stop', async () => {
     const round = await new Railway().poll([
       stopping({ stopSequence: 0, stopId: 'H' }, { stopSequence: 4 }, { stopId: 'X' }),

@@ -2,11 +2,12 @@
 
 import type { RailkvClient, RunDetail, RunPlan, StopDelay, StopTime } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { progressAt, takesTrainDelay } from '../../../rules/trains/expected-times.js';
+import { progressAt, type RunEvent, takesTrainDelay } from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { SKIPPED_REASON } from '../../../rules/trains/source-record.js';
 import { isServed } from '../publish/plan-difference.js';
 import type { DueDisruptions } from './disruption-ages.js';
+import { runningForward } from './forward-times.js';
 import type { RunState } from './run-states.js';
 import { only } from './stop-matching.js';
 
@@ -56,7 +57,11 @@ function delaysAfter(run: RunDetail, state: RunState, asOfMs: number): StopDelay
   const { planned, delaysS, inferred, listsStops } = state;
   const indexes = plannedIndexes(run, planned) ?? sharedIndexes(run, planned);
   const progress = progressAt(run, asOfMs);
-  return storedDelays(run).map((stored, at) => {
+  const isPredicted = ({ stop, time }: RunEvent): boolean => {
+    const event = 2 * (indexes[stop] ?? -1) + Number(time === 'departureS');
+    return delaysS[event] !== undefined && !inferred.has(event);
+  };
+  const delays = storedDelays(run).map((stored, at) => {
     const [stop, index] = [run.stops[at]!, indexes[at]];
     if (index === undefined) {
       // A stop that only the published run has takes the delay with which the train left the stop before.
@@ -75,6 +80,7 @@ function delaysAfter(run: RunDetail, state: RunState, asOfMs: number): StopDelay
     };
     return { arrivalS: delayOf('arrivalS', 2 * index), departureS: delayOf('departureS', 2 * index + 1) };
   });
+  return runningForward(run, delays, isPredicted);
 }
 
 /**
@@ -93,7 +99,7 @@ export async function updateDelays(
   const run = await tickets.run(state.planned.run, { read: 'linearizable' });
   if (run.cancelled) return false;
   const stored = storedDelays(run);
-  const stops = hasNewDelays ? delaysAfter(run, state, asOfMs) : stored;
+  const stops = hasNewDelays ? delaysAfter(run, state, asOfMs) : runningForward(run, stored, () => false);
   const differs = stops.some(
     ({ arrivalS, departureS }, at) =>
       arrivalS !== stored[at]?.arrivalS || departureS !== stored[at].departureS,

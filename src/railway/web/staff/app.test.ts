@@ -298,6 +298,14 @@ describe('the staff site', () => {
     ]);
   });
 
+  it('refuses a delay with which the train would arrive before it leaves', async () => {
+    await (await openTrain('run')).press('Save the delay', { minutes: '480' });
+    const { text, status } = await visitor.press('Save the delay', { minutes: '10', stop: '3' });
+    expect([status, text]).toEqual([400, expect.stringContaining('would run backwards')]);
+    expect((await sim.railway.tickets.run(order.run)).delays?.stops[3]?.arrivalS).toBe(28_800);
+    await visitor.press('Save the delay', { minutes: '0', stop: '0' });
+  });
+
   it('asks again if a train was amended after the preview of its cancellation', async () => {
     await (await openTrain('run')).press('Preview', { reason: 'Flood' });
     const { planVersion: baseVersion } = await sim.railway.tickets.run(order.run);

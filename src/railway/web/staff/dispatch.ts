@@ -7,7 +7,12 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../../client/index.js';
-import { beforeStartMs, expectedAt, progressAt } from '../../../rules/trains/expected-times.js';
+import {
+  beforeStartMs,
+  expectedAt,
+  progressAt,
+  type RunEvent,
+} from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { departureDayOf } from '../../sales/run-days.js';
@@ -114,7 +119,15 @@ export async function reportDelay(page: Page, railkv: RailkvClient): Promise<Res
   if (train.stops[Number(stop)] === undefined)
     return await trainPage(page, train, new RailkvError('PLAN_CHANGED', 'the run has no such stop'));
   const given = new Map([[Number(stop), { delayS: 60 * Number(minutes), isNamed: stop !== '' }]]);
-  const { stops, kept, moved } = applyDelays(train, given, page.nowMs);
+  const { stops, kept, moved, backward } = applyDelays(train, given, page.nowMs);
+  if (backward !== undefined) {
+    const nameOf = ({ stop: at }: RunEvent): string => train.stationName(train.stops[at]!);
+    return await trainPage(
+      page,
+      train,
+      page.texts.backwardDelay(nameOf(backward.event), nameOf(backward.follows)),
+    );
+  }
   const isLate = stops.some(({ arrivalS, departureS }) => arrivalS + departureS > 0);
   const reason = isLate ? (page.posted('reason') ?? '') : '';
   const isSame =

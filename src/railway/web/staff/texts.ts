@@ -133,6 +133,12 @@ export const TEXTS_IN = byLanguage({
   // Delays and cancellations
   reportDelay: both('Report a delay', '报告晚点'),
   minutesLate: both('Minutes late', '晚点分钟数'),
+  backwardDelay: both(
+    (later: string, earlier: string) =>
+      `The expected times would run backwards between ${earlier} and ${later}. Enter a longer delay, or apply it from an earlier station.`,
+    (later, earlier) =>
+      `${earlier}至${later}的预计时刻将先后颠倒。请输入更长的晚点时间，或从更早的车站起适用。`,
+  ),
   invalidMinutes: both(
     (max: number) => `Enter a whole number from 0 to ${max}.`,
     (max) => `请输入 0 至 ${max} 的整数。`,

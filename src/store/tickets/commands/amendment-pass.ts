@@ -12,7 +12,6 @@
 import { fail } from '../../../env/invariant.js';
 import { expectedArrivalMs, hasArrived } from '../../../rules/trains/expected-times.js';
 import type { RowKey } from '../../state/bucket.js';
-import { delayStep } from '../delays.js';
 import { ENTRY_ADJUSTS_MAX, SUSPENSION_MESSAGES_MAX } from '../limits.js';
 import {
   adjustmentOf,
@@ -22,6 +21,7 @@ import {
   stageOf,
   type Withdrawal,
 } from '../orders/adjustment.js';
+import { announceDelay } from '../orders/delay-messages.js';
 import { amendedOf, HELD, isLive, isWaiting, type Order, orderState, SOLD } from '../orders/order.js';
 import { CHANGES, type ChangeKind } from '../orders/order-history.js';
 import { transitionFor } from '../orders/order-states.js';
@@ -145,9 +145,8 @@ function walk(
 }
 
 /**
- * Records the change `suspended` or `resumed` if the buyer was last told the opposite. Records the change `delayed` if the order's
- * journey is not over and its delay has reached a threshold for the first time. Missing the next leg counts as one more threshold. A
- * waiter is not notified, because it has no ticket.
+ * Records the change `suspended` or `resumed` if the buyer was last told the opposite. Then records the message about a delay
+ * that is due. A waiter is not notified, because it has no ticket.
  */
 function notify(at: Applying, run: Run, record: OrderRecord): void {
   expireHold(at, run, record);
@@ -173,12 +172,9 @@ function notify(at: Applying, run: Run, record: OrderRecord): void {
   const isOver = at.state.rules.needsDepartureToArrive
     ? hasArrived(journey, at.nowMs)
     : at.nowMs >= expectedArrivalMs(journey);
-  if (journey.delay === undefined || isOver) return;
-  const missesNextLeg = expectedArrivalMs(journey) > (order.links?.[0]?.arriveByMs || Infinity);
-  const step = delayStep(Math.max(journey.delay.departureS, journey.delay.arrivalS)) + Number(missesNextLeg);
-  if (step <= (order.amended?.delayStep ?? 0)) return;
-  amendedOf(order).delayStep = step;
-  changed(at, run, record, CHANGES.delayed);
+  const announcesShorter = at.state.rules.announcesShorterDelays;
+  const message = announceDelay(order, journey, { nowMs: at.nowMs, isOver, announcesShorter });
+  if (message !== undefined) changed(at, run, record, message);
 }
 
 /** How many suspensions the order's history has, and whether the last of them has not been followed by `resumed`. */

@@ -9,6 +9,7 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { legShares, payerLink } from '../../../rules/orders/order-links.js';
 import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from '../limits.js';
+import { noteDeliveredDelay } from '../orders/delay-messages.js';
 import {
   DUE,
   debtOf,
@@ -20,9 +21,10 @@ import {
   REFUND_PENDING,
   receivedBy,
 } from '../orders/money.js';
-import { isWaiting, type Order, orderState } from '../orders/order.js';
+import { isWaiting, type Order, orderState, SOLD } from '../orders/order.js';
 import { CHANGES, recordDelivery } from '../orders/order-history.js';
 import { type OrderEvent, transitionFor } from '../orders/order-states.js';
+import { journeyOf } from '../orders/order-times.js';
 import { type Result, refuse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
@@ -153,9 +155,14 @@ export function noteTold(
   record: OrderRecord,
   { revision, failure }: pb.Told,
 ): Result | undefined {
-  const { history } = record.outcome.order;
+  const { order } = record.outcome;
+  const { history } = order;
   if (history === undefined || revision > history.changes.length) return refuse('CHANGE_NOT_FOUND');
-  if (recordDelivery(history, revision, cut(failure), at.state.rules.recordsFailingChannels))
+  const statesDelay =
+    run.wasLate &&
+    failure === '' &&
+    noteDeliveredDelay(order, journeyOf(order, order.states.includes(SOLD), run.presentPlan, run.delays));
+  if (recordDelivery(history, revision, cut(failure), at.state.rules.recordsFailingChannels) || statesDelay)
     changed(at, run, record);
   return undefined;
 }

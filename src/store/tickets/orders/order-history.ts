@@ -35,6 +35,7 @@ export const CHANGES = {
   delayed: kind(20, 'delayed', true),
   suspended: kind(21, 'suspended', true),
   resumed: kind(22, 'resumed', true),
+  delayReduced: kind(23, 'delay reduced', true),
   checkUndone: kind(80, 'check undone'),
   waiting: kind(30, 'waiting', true),
   waitlistEnded: kind(31, 'waitlist ended', true),

@@ -99,6 +99,8 @@ const decodeAmended = (row: pb.AmendedOrderRow): AmendedOrder => ({
   boughtSeats: row.boughtSeats,
   withdrawnVersion: row.withdrawnVersion,
   delayStep: row.delayStep,
+  announcedDepartureMs: row.announcedDepartureMs,
+  announcedArrivalMs: row.announcedArrivalMs,
 });
 
 function decodeCheck({ ticket, atMs, by }: pb.CheckRow, tickets: number): Check {

@@ -125,8 +125,11 @@ export interface AmendedOrder {
   boughtSeats: readonly number[];
   /** The version of the amendment that ended the order, or 0. */
   withdrawnVersion: number;
-  /** How many notification thresholds (see `delayStep` in delays.ts) the longest delay that was reported to the buyer had reached. */
+  /** How many notification thresholds (see `delayStep` in delays.ts) the buyer need not be notified of again. */
   delayStep: number;
+  /** The expected times that the buyer was last given. Both are 0 until a message states a delay (see `delay-messages.ts`). */
+  announcedDepartureMs: number;
+  announcedArrivalMs: number;
 }
 
 export const boughtUnder = (version: number): AmendedOrder => ({
@@ -135,6 +138,8 @@ export const boughtUnder = (version: number): AmendedOrder => ({
   boughtSeats: [],
   withdrawnVersion: 0,
   delayStep: 0,
+  announcedDepartureMs: 0,
+  announcedArrivalMs: 0,
 });
 
 /** Returns `order.amended`, and creates it if necessary. */

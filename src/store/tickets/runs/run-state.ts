@@ -33,6 +33,7 @@ export abstract class RunState {
 
   // Delays and suspensions.
   #delays: Delays | undefined;
+  #wasLate = false;
   #delayCursor: RowKey | undefined;
   #suspensionChanged = false;
   #suspension: Suspension | undefined;
@@ -100,6 +101,11 @@ export abstract class RunState {
     return this.#delays;
   }
 
+  /** Whether a delay has ever reached a notification threshold, so that a shorter one can concern buyers. False below level 33. */
+  get wasLate(): boolean {
+    return this.#wasLate;
+  }
+
   /** Like `passCursor`, for the pass that notifies buyers of a delay or a suspension. */
   get delayCursor(): RowKey | undefined {
     return this.#delayCursor;
@@ -160,6 +166,11 @@ export abstract class RunState {
 
   setDelays(delays: Delays): void {
     this.#delays = delays;
+    this.isRowDirty = true;
+  }
+
+  noteLate(): void {
+    this.#wasLate = true;
     this.isRowDirty = true;
   }
 
@@ -295,6 +306,7 @@ export abstract class RunState {
     this.#passCursor = pass ? toLatin1(pass.afterRow) : undefined;
     this.#effects = effects ? new Effects(effects) : undefined;
     this.#delays = delays ? delaysOf(delays) : undefined;
+    this.#wasLate = row.wasLate;
     this.#delayCursor = delayPass ? toLatin1(delayPass.afterRow) : undefined;
     this.#suspensionChanged = delayPass?.suspensionChanged === true;
   }
@@ -313,6 +325,7 @@ export abstract class RunState {
       pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor), stage: this.#passStage },
       effects: this.#effects?.describe() ?? null,
       delays: this.#delays ?? null,
+      wasLate: this.#wasLate,
       delayPass: delayCursor === undefined ? null : { afterRow: fromLatin1(delayCursor), suspensionChanged },
       refundedMs: this.#refundedMs,
       linkedMs: this.#linkedMs,

@@ -31,8 +31,10 @@ export interface ModelOrder {
   timedVersion: number;
   /** The order changes that amendments, delays and suspensions caused while the order had a history. */
   readonly news: string[];
-  /** The number of notification thresholds that the longest delay reported to the buyer has reached. */
+  /** The number of notification thresholds that the buyer need not be notified of again. */
   delayStep: number;
+  /** The expected departure and arrival that the buyer was last given. Empty until a message states a delay. */
+  announced: readonly number[];
 }
 
 export const isLive = ({ state }: { readonly state: string }): boolean =>

@@ -35,6 +35,7 @@ const stepOf = (delayS = 0): number => [15, 30, 60, 120].filter((minutes) => del
 export class ModelPlan {
   version = 1;
   cancelled = false;
+  wasLate = false;
   readonly stations: readonly string[];
   sale: pb.SaleTimes.$Properties;
   /** The stops at which the train calls. Stations must not repeat. */
@@ -135,14 +136,19 @@ export class ModelPlan {
     return [this.#delays.departureS[journey.from] ?? 0, this.#delays.arrivalS[journey.to] ?? 0];
   }
 
-  isOver(journey: ModelJourney, isSold: boolean, now: number): boolean {
+  /** The expected departure and arrival of a journey. */
+  expected(journey: ModelJourney, isSold: boolean): number[] {
     const delay = this.delay(journey, isSold);
-    return this.timesOf(journey, isSold).times.every((time, end) => time + 1000 * delay[end]! <= now);
+    return this.timesOf(journey, isSold).times.map((time, end) => time + 1000 * delay[end]!);
   }
 
-  /** How many notification thresholds the delay of a journey has reached, or 0 if the journey is over. */
-  delayStep(journey: ModelJourney, isSold: boolean, now: number): number {
-    return this.isOver(journey, isSold, now) ? 0 : stepOf(Math.max(...this.delay(journey, isSold)));
+  isOver(journey: ModelJourney, isSold: boolean, now: number): boolean {
+    return this.expected(journey, isSold).every((time) => time <= now);
+  }
+
+  /** How many notification thresholds the delay of a journey has reached. */
+  delayStep(journey: ModelJourney, isSold: boolean): number {
+    return stepOf(Math.max(...this.delay(journey, isSold)));
   }
 
   /** The time from which the run is suspended, or undefined if it is not. */
@@ -176,22 +182,31 @@ export class ModelPlan {
     return before !== this.suspendedSince;
   }
 
-  predictDelays({ arrivalS, asOfMs }: pb.Delays.$Properties, now: number): string {
+  predictDelays({ arrivalS, departureS, asOfMs }: pb.Delays.$Properties, now: number): string {
     if (this.cancelled) return 'RUN_CANCELLED';
     const fits = [0, this.stations.length].includes(arrivalS?.length ?? 0);
-    return fits && (asOfMs ?? 0) <= now + 5 * MINUTE ? 'done' : 'INVALID_REQUEST';
+    const times = this.#served
+      .flatMap(({ station, arrival, departure }) => {
+        const stop = this.stations.indexOf(station);
+        return [arrival + 1000 * (arrivalS?.[stop] ?? 0), departure + 1000 * (departureS?.[stop] ?? 0)];
+      })
+      .slice(1, -1);
+    const runsForward = times.join() === times.toSorted((a, b) => a - b).join();
+    return fits && runsForward && (asOfMs ?? 0) <= now + 5 * MINUTE ? 'done' : 'INVALID_REQUEST';
   }
 
-  /** @returns whether a delay has reached a higher threshold than before, and whether an amendment now affects more journeys */
-  setDelays(report: pb.Delays.$Properties, now: number): { isLater: boolean; corrects: boolean } {
+  /** @returns whether buyers may have to be notified, and whether an amendment now affects more journeys */
+  setDelays(report: pb.Delays.$Properties, now: number): { isNews: boolean; corrects: boolean } {
     const before = this.#delays;
     const asOfMs = report.asOfMs || Math.max(now, before.asOfMs);
-    if (asOfMs < before.asOfMs) return { isLater: false, corrects: false };
+    if (asOfMs < before.asOfMs) return { isNews: false, corrects: false };
     this.#delays = { asOfMs, arrivalS: report.arrivalS ?? [], departureS: report.departureS ?? [] };
-    const isLater = (['arrivalS', 'departureS'] as const).some((time) =>
-      this.#delays[time].some((delayS, stop) => stepOf(delayS) > stepOf(before[time][stop])),
+    const pairs = (['arrivalS', 'departureS'] as const).flatMap((time) =>
+      this.stations.map((_, stop) => [before[time][stop] ?? 0, this.#delays[time][stop] ?? 0] as const),
     );
-    return { isLater, corrects: this.#amendments.filter((each) => this.#locate(each)).length > 0 };
+    this.wasLate ||= pairs.flat().some((delayS) => stepOf(delayS) > 0);
+    const isNews = pairs.some(([was, is]) => stepOf(is) > stepOf(was) || (this.wasLate && is < was));
+    return { isNews, corrects: this.#amendments.filter((each) => this.#locate(each)).length > 0 };
   }
 
   get classes(): string[] {

@@ -331,16 +331,19 @@ const checking = fc
   .map(([orderId, createdMs, ticket, more]) => check({ buyer: 'ann', orderId, createdMs, ticket }, more));
 
 const lateBy = fc.constantFrom(0, 0, 10, 15, 30, 70, 120);
-/** Generates delay reports. Some are outdated, are dated in the future, or have the wrong number of stops. */
+/** Generates delay reports. Some are outdated, are dated in the future, run backwards, or have the wrong number of stops. */
 const delaying = fc
   .tuple(
     fc
       .constantFrom(4, 4, 4, 4, 4, 0, 3)
       .chain((count) => fc.array(lateBy, { minLength: count, maxLength: count })),
     fc.constantFrom(0, 0, 0, T0, FIRST_DEPARTURE_MS),
+    fc.constantFrom(true, true, false),
     envelope,
   )
-  .map(([minutes, asOfMs, more]) => setRunning(minutes, { asOfMs }, more));
+  .map(([minutes, asOfMs, grows, more]) =>
+    setRunning(grows ? minutes.toSorted((a, b) => a - b) : minutes, { asOfMs }, more),
+  );
 const suspending = fc
   .tuple(
     fc.constantFrom<'suspend' | 'resume' | 'lift'>('suspend', 'suspend', 'resume', 'lift'),

@@ -6,6 +6,7 @@
 import type { pb } from '../../../proto/index.js';
 import { agree, reasonOf, seatName } from './model-answers.js';
 import { ModelBlocks } from './model-blocks.js';
+import { announceDelay, noteDelivery } from './model-delays.js';
 import {
   givenBack,
   isLive,
@@ -128,10 +129,7 @@ export class ReferenceModel {
       return;
     }
     if (isTold) order.news.push('resumed');
-    const step = plan.delayStep(order, isSold(order), this.now);
-    if (step <= order.delayStep) return;
-    order.delayStep = step;
-    order.news.push('delayed');
+    announceDelay(plan, order, this.now);
   }
 
   #expire(order: ModelOrder): void {
@@ -264,6 +262,7 @@ export class ReferenceModel {
       const order = orderOf(this.orders, caller, command);
       if (order !== undefined) this.#say(order, command, expectOnly);
       else expectOnly(this.published ? 'ORDER_NOT_FOUND' : 'RUN_NOT_FOUND');
+      if (order && command.told && !command.told.failure && !answer.refusal) noteDelivery(this.plan, order);
       return;
     }
     if (!this.#requests.admits(caller, command, answer, expectOnly)) return;
@@ -404,7 +403,7 @@ export class ReferenceModel {
       this.isAdjusting = this.orders.length > 0;
       this.blocks.amended();
     }
-    if (report?.isLater || (command.suspend && this.plan.suspend(command.suspend, this.now)))
+    if (report?.isNews || (command.suspend && this.plan.suspend(command.suspend, this.now)))
       this.isNotifyingDelay ||= this.orders.length > 0;
     if (command.setBlock) this.blocks.apply(command.setBlock);
     if (command.amend) agree(answer.planVersion === this.plan.version, 'an amendment gives the new version');
@@ -478,6 +477,7 @@ export class ReferenceModel {
       timedVersion: this.plan.version,
       news: [],
       delayStep: 0,
+      announced: [],
     };
     this.orders.push(order);
     return order;

@@ -405,6 +405,7 @@ export const CHANGE_NAMES: ReadonlyMap<string, Translated<string>> = new Map([
   ['retimed', both('Timetable changed', '时刻已调整')],
   ['reseated', both('Seats changed', '座位已调整')],
   ['delayed', both('Train delayed', '列车晚点')],
+  ['delay reduced', both('Delay reduced', '晚点时间缩短')],
   ['suspended', both('Train reported as cancelled', '列车被报告停运')],
   ['connection broken', both('Connection broken', '无法按计划换乘')],
   ['check undone', both('Ticket check undone', '验票记录已撤销')],

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../../proto/index.js';
 import { runKey } from '../../../../proto/keys.js';
-import { TERMS_ENTRY_FORMAT } from '../../../../proto/versions.js';
+import { ENTRY_FORMAT_MAX, LEVEL_32_ENTRY_FORMAT, TERMS_ENTRY_FORMAT } from '../../../../proto/versions.js';
 import { runBucket } from '../../buckets.js';
 import { ENTRY_ADJUSTS_MAX } from '../../limits.js';
 import { searchQuestion } from '../../reads/line-reads.js';
@@ -16,6 +16,7 @@ import {
   publish,
   purchase,
   RUN,
+  report,
   STOPS,
   setRunning,
   T0,
@@ -32,7 +33,8 @@ class Train {
   replica = new Replica();
   nowMs = T0;
 
-  constructor(plan: pb.Publish.$Properties = {}) {
+  constructor(plan: pb.Publish.$Properties = {}, format = ENTRY_FORMAT_MAX) {
+    this.replica.format = format;
     this.replica.notes = true;
     this.send(publish(plan, { requestId: 'publish' }));
   }
@@ -67,6 +69,18 @@ class Train {
 
   messages(orderId: string): number {
     return (this.order(orderId).changes ?? []).filter(({ kind }) => kind === 'delayed').length;
+  }
+
+  /** Reports each delay for all stops, and returns the messages that it causes. */
+  announcements(...delays: number[]): string[] {
+    return delays.map((minutes) => {
+      const before = this.order('o').changes?.length;
+      this.report(everywhere(minutes));
+      return (this.order('o').changes ?? [])
+        .slice(before)
+        .map(({ kind }) => kind)
+        .join();
+    });
   }
 
   get run(): pb.GetRunResponse {
@@ -130,6 +144,20 @@ describe('a report of delays', () => {
     expect(reasonOf(old.one(T0, setRunning([])))).toBe('INVALID_REQUEST');
   });
 
+  it('is refused if the train would arrive before it leaves, or leave before it arrives', () => {
+    const train = new Train();
+    expect(train.replica.one(T0, setRunning([480, 480, 480, 10])).refusal?.message).toContain(
+      'the train would arrive at Station AOH before it leaves Station NKH',
+    );
+    expect(train.send(setRunning(everywhere(10), { departureS: [600, 0, 600, 600] }))).toBe(
+      'INVALID_REQUEST',
+    );
+    expect(train.run.delays).toBeNull();
+    expect(train.send(setRunning([58, 0, 0, 0]))).toBe('done');
+    train.send(amend({ stops: STOPS.filter((_, at) => at !== 1) }));
+    expect(train.send(setRunning([100, 0, 100, 100]))).toBe('done');
+  });
+
   it('does not extend the sale', () => {
     const train = new Train();
     train.report(everywhere(90));
@@ -148,8 +176,53 @@ describe('a report of delays', () => {
 });
 
 describe('the notification of a delay', () => {
-  it('is recorded once for each threshold, however the delay flaps', () => {
-    const train = new Train();
+  const [LONGER, SHORTER] = ['delayed', 'delay reduced'];
+  const trainWithOrder = (format?: number): Train => {
+    const train = new Train({}, format);
+    train.send(buy('o'));
+    return train;
+  };
+
+  it('is taken back once the delay is 15 minutes below the last one announced, and repeated if it returns', () => {
+    const messages = trainWithOrder().announcements(120, 110, 106, 105, 119, 91, 0, 14, 15, 29, 14);
+    expect(messages).toEqual([LONGER, '', '', SHORTER, '', '', SHORTER, '', LONGER, '', '']);
+  });
+
+  it('is taken back although the train is then due to have arrived', () => {
+    const train = trainWithOrder();
+    train.announcements(300);
+    train.nowMs = (train.order('o').arrivalMs ?? 0) + MINUTE;
+    expect(train.announcements(0)).toEqual([SHORTER]);
+  });
+
+  it('is measured from the delay that a late delivery has stated', () => {
+    const train = trainWithOrder();
+    train.announcements(60, 110);
+    train.replica.one(T0, report('o', { told: { revision: 2 } }));
+    expect(train.announcements(60)).toEqual([SHORTER]);
+  });
+
+  it('is taken back if it was sent below level 33', () => {
+    const train = trainWithOrder(LEVEL_32_ENTRY_FORMAT);
+    train.announcements(120);
+    train.replica.format += 1;
+    expect(train.announcements(110, 0)).toEqual(['', SHORTER]);
+  });
+
+  it.each([
+    ['flaps', Array.from({ length: 60 }, (_, at) => (at % 2 ? 0 : 120))],
+    ['flaps and grows', Array.from({ length: 60 }, (_, at) => (at % 2 ? 0 : 15 + 2 * at))],
+    ['shrinks slowly', Array.from({ length: 61 }, (_, at) => 900 - 15 * at)],
+  ])('is bounded and ends with the shorter delay if the delay %s', (_, delays) => {
+    const messages = trainWithOrder()
+      .announcements(...delays)
+      .filter(Boolean);
+    expect(messages.length).toBeLessThanOrEqual(19);
+    expect(messages.at(-1)).toBe(SHORTER);
+  });
+
+  it('is recorded once for each threshold below level 33, however the delay flaps', () => {
+    const train = new Train({}, LEVEL_32_ENTRY_FORMAT);
     train.send(buy('o'));
     const counts = [14, 15, 0, 29, 30, 5, 60, 0, 60, 120, 0, 999].map((minutes) => {
       train.report(everywhere(minutes));

@@ -1,8 +1,18 @@
 /** The SetRunning command, which reports how late a run is. `amendment-pass.ts` notifies the buyers. */
 
 import { pb } from '../../../../proto/index.js';
-import { arrivesLater, delaysOf, departsEarlier, reachesNewStep } from '../../delays.js';
+import { backwardTime, describeBackwardTime } from '../../../../rules/trains/expected-times.js';
+import {
+  arrivesLater,
+  delaysOf,
+  departsEarlier,
+  isLate,
+  reachesNewStep,
+  shrinks,
+  timedRun,
+} from '../../delays.js';
 import { type Result, refuseCancelled, refuseWith } from '../../refusals.js';
+import { mayAlight, mayBoard } from '../../run-plan.js';
 import type { Run } from '../../runs/run.js';
 import { withDelays } from '../../train-progress.js';
 import { startNotifying } from '../amendment-pass.js';
@@ -28,6 +38,14 @@ export function setRunning(at: Applying, run: Run, command: pb.SetRunning): Resu
   const latestMs = at.nowMs + REPORT_AHEAD_MS_MAX;
   if (report.asOfMs > latestMs)
     return invalid('delays.as_of_ms', "is more than 5 minutes in the future: check the sender's clock");
+  const { rules } = at.state;
+  const isServed = (stop: number): boolean => mayBoard(plan.stops[stop]!) || mayAlight(plan.stops[stop]!);
+  const backward = rules.refusesBackwardTimes ? backwardTime(timedRun(plan, report), isServed) : undefined;
+  if (backward !== undefined)
+    return invalid(
+      'delays',
+      `run backwards, because ${describeBackwardTime(backward, plan.stops)}: correct the delay of one of them`,
+    );
 
   // The previous report can be too far ahead only if the group's time was set back. It must not block new reports then.
   const previousMs = previous !== undefined && previous.asOfMs <= latestMs ? previous.asOfMs : 0;
@@ -35,10 +53,11 @@ export function setRunning(at: Applying, run: Run, command: pb.SetRunning): Resu
   if (asOfMs < previousMs) return {};
   const delays = delaysOf(new pb.Delays({ ...report, asOfMs }));
   run.setDelays(delays);
+  if (rules.announcesShorterDelays && (isLate(previous) || isLate(delays))) run.noteLate();
   const isTighter =
-    arrivesLater(previous, delays) ||
-    (at.state.rules.reportsEarlierDepartures && departsEarlier(previous, delays));
-  if (reachesNewStep(previous, delays) || (run.hasConnections && isTighter)) startNotifying(at, run, 'delay');
+    arrivesLater(previous, delays) || (rules.reportsEarlierDepartures && departsEarlier(previous, delays));
+  const mayBeNews = reachesNewStep(previous, delays) || (run.wasLate && shrinks(previous, delays));
+  if (mayBeNews || (run.hasConnections && isTighter)) startNotifying(at, run, 'delay');
   // The report may show that the train had not yet come as far as an amendment assumed.
   const corrected = withDelays(plan, delays);
   if (corrected !== plan) changePlan(at, run, corrected);
