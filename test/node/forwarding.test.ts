@@ -202,7 +202,7 @@ describe('a caller that is limited to key prefixes', () => {
         ),
       );
     await expect(put('stock/1')).rejects.toMatchObject({ reason: 'PERMISSION_DENIED' });
-    expect(pb.Outcome.decode((await put('basket/1')).response!).answer?.kv?.found).toBe(true);
+    expect(pb.Outcome.decode((await put('basket/1')).response).answer?.kv?.found).toBe(true);
   });
 });
 

@@ -153,7 +153,7 @@ describe('after the restore of a sold secondary whose primary has not paid for i
         const open = await listed();
         expect(open).toMatchObject([{ payment: expect.stringMatching(/^orphan:/) }]);
         if (end === 'paid') list.mockRestore();
-        else await service.closeDifference(OPERATOR, { payment: open[0]!.payment!, note: 'done' });
+        else await service.closeDifference(OPERATOR, { payment: open[0]!.payment, note: 'done' });
         expect((await reconcile(false)).filter(({ mended }) => !mended)).toEqual([]);
         expect(await listed()).toEqual([]);
       };

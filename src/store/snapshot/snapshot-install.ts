@@ -63,7 +63,7 @@ export function metaOfHeader(group: GroupId, replica: ReplicaId, header: pb.Snap
     members: decodeMembers(header.members),
     replicaCounter: header.replicaCounter,
     recoveryEpoch: header.recoveryEpoch,
-    configuration: decodeConfiguration(header.metadata?.configuration as pb.Configuration | null | undefined),
+    configuration: decodeConfiguration(header.metadata?.configuration),
     applied: { index: header.metadata?.index ?? 0, term: header.metadata?.term ?? 0 },
     digest: { high: 0, low: 0 },
     chain: header.chain,

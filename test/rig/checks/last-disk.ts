@@ -36,7 +36,7 @@ function takeEntry(data: Uint8Array, held: Set<string>): void {
     const { commands, purchases } = pb.CommandEntry.decode(data);
     for (const id of purchases?.requestId ?? []) held.add(id);
     for (const { command } of commands) {
-      const { requestId, body } = pb.Command.decode(command ?? new Uint8Array(0)) as pb.Command;
+      const { requestId, body } = pb.Command.decode(command ?? new Uint8Array(0));
       if (body === 'purchase') held.add(requestId);
     }
   } catch {

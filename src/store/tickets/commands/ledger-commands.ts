@@ -88,7 +88,7 @@ export function noteOpen(
  */
 export function notePaid(at: Applying, run: Run, record: OrderRecord, paid: pb.Paid): Result | undefined {
   const { order } = record.outcome;
-  const { payment, amount, currency } = paid as pb.Paid;
+  const { payment, amount, currency } = paid;
   const replaced = exchangedOrder(at, run, record.caller, order);
   if (replaced !== undefined) catchUp(at, run, replaced);
   const money = order.money ?? priceOf(currency, []);

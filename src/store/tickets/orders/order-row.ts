@@ -64,7 +64,7 @@ export function decodeOrder(row: pb.OrderRow): Order {
   if (row.wasQueued) order.wasQueued = true;
   if (row.awaitsPrepayment) order.awaitsPrepayment = true;
   if (row.borrowed) {
-    const { tickets, boughtFrom, boughtTo } = row.borrowed as pb.BorrowedRow;
+    const { tickets, boughtFrom, boughtTo } = row.borrowed;
     order.borrowed = { tickets, boughtFrom, boughtTo };
   }
   if (row.settleByMs) order.settleByMs = row.settleByMs;

@@ -38,7 +38,7 @@ export function noteTransfer(
   command: pb.Transfer,
 ): Result | undefined {
   const { order } = record.outcome;
-  const transfer = command as pb.Transfer;
+  const transfer = command;
   const { to, passengerIds } = transfer;
   const known = linkTo(order, to);
   if (known?.passengerIds.length) return undefined;
@@ -102,7 +102,7 @@ function objectionTo(
  */
 export function noteLinked(at: Applying, run: Run, record: OrderRecord, command: pb.Linked): undefined {
   const { order } = record.outcome;
-  const { reference, amount, missing, prepaid, lastDepartureMs } = command as pb.Linked;
+  const { reference, amount, missing, prepaid, lastDepartureMs } = command;
   const link = linkTo(order, reference);
   if (link !== undefined && (prepaid || lastDepartureMs > 0)) {
     if (prepaid && link.role === 'secondary') run.notePrepaid(record);
