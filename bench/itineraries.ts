@@ -2,6 +2,7 @@
  * Measures the search for journeys with changes on a GTFS feed: its CPU time and the memory of its index in this process, and its latency
  * through a running gateway. `npm run bench -- --itineraries --help` lists the options.
  */
+
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { TrainSchedule } from '../src/client/index.js';
@@ -9,6 +10,7 @@ import { findItineraries } from '../src/railway/sales/planner/connection-scan.js
 import { buildDayIndex } from '../src/railway/sales/planner/day-index.js';
 import { Network, type Timetable } from '../src/railway/sales/planner/network.js';
 import { DEFAULT_RULES } from '../src/railway/sales/rules/rules.js';
+import { sampleLayout } from '../src/railway/timetable/layout/layout-file.js';
 import { readSource } from '../src/railway/timetable/publish/source.js';
 import { addDays } from '../src/rules/dates.js';
 import { count, developmentCommand } from '../test/command-line.js';
@@ -56,7 +58,7 @@ async function readFeed(): Promise<Timetable & { readonly date: string }> {
     path: flags.feed,
     from: flags.from,
     days: flags.days + 2,
-    layout: undefined,
+    layout: sampleLayout(),
     nowMs: Date.now(),
   });
   const schedules = new Map<string, TrainSchedule & { dates: string[]; dayStartsMs: number[] }>();

@@ -51,6 +51,8 @@ export async function startDayCluster(
   const sharing = linesPerGroup === undefined ? [] : ['--lines-per-group', String(linesPerGroup)];
   const flags = [
     ...timetable.dateFlags,
+    '--layout',
+    timetable.layout,
     ...sharing,
     '--cluster',
     processes.seeds.join(','),

@@ -1,8 +1,10 @@
 /** The national timetable of a benchmark: its command-line options, its runs, and random journeys on them. */
+
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import type { RunKey, RunPlan, Trip } from '../../src/client/index.js';
 import { seededRandom } from '../../src/env/seeded-random.js';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { sharedSeatsOf } from '../../src/railway/timetable/match/portions.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import { writeFeed } from '../../test/cluster/generated-feed.js';
@@ -47,6 +49,8 @@ export interface Timetable {
   readonly feed: string;
   /** The options of `railkv timetable import` that select the dates. */
   readonly dateFlags: readonly string[];
+  /** The path of the layout file. */
+  readonly layout: string;
   readonly runs: readonly RunPlan[];
   /** Draws two random stops of a random run for each journey, so that busy pairs of stations come up more often. */
   journeys(length: number, among?: readonly RunPlan[]): Trip[];
@@ -59,7 +63,7 @@ export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
   if (flags.feed === undefined) writeFeed(feed, flags.lines, flags.trains);
   const nowMs = Date.now();
   const as = new Date(nowMs + DAYS_AHEAD * DAY_S * 1_000).toISOString().slice(0, 10);
-  const { from = as, days, layout } = flags;
+  const { from = as, days, layout = sampleLayout() } = flags;
   const plan = await readSource({ path: feed, from, days, as, layout, nowMs });
   // An import shortens or omits a portion of a train that has the coaches of another portion, so journeys avoid such runs.
   const shared = new Set(sharedSeatsOf(plan).map(({ run }) => nameOf(run)));
@@ -88,6 +92,7 @@ export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
   return {
     title: `${whole(runs.length)} runs on ${whole(plan.lines.length)} lines and ${days} ${days === 1 ? 'date' : 'dates'}`,
     feed,
+    layout,
     dateFlags: ['--from', from, '--days', String(days), '--as', as],
     runs,
     journeys: (length, among = runs) => Array.from({ length }, () => journey(among)),

@@ -2,6 +2,7 @@
 
 import type { BuyRequest, RailkvClient, RunDetail, RunKey, Trip } from '../../src/client/index.js';
 import { inParallel } from '../../src/env/in-parallel.js';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import type { NodeProcesses } from '../../test/cluster/node-processes.js';
 import { PATIENT, PATIENT_READ, SETUP_CONCURRENCY } from '../cluster/trains.js';
 import { whole } from '../markdown.js';
@@ -59,7 +60,16 @@ export const importedFeed = (path: string, from: string, days: number): Timetabl
   title: `${days} ${days === 1 ? 'day' : 'days'} of the feed`,
   async publish(_, nodes) {
     const dates = ['--from', from, '--days', String(days), '--as', `+${DAYS_AHEAD}d`];
-    nodes.railkv('timetable', 'import', path, ...dates, '--cluster', nodes.seeds.join(','));
+    nodes.railkv(
+      'timetable',
+      'import',
+      path,
+      '--layout',
+      sampleLayout(),
+      ...dates,
+      '--cluster',
+      nodes.seeds.join(','),
+    );
   },
 });
 

@@ -7,7 +7,7 @@ config:
     fares: /opt/railkv/examples/sample-fares
     rules: /opt/railkv/examples/sample-rules.yaml
     console: true
-timetable: { feed: /opt/railkv/examples/sample-feed, days: 14 }
+timetable: { feed: /opt/railkv/examples/sample-feed, days: 14, layout: /opt/railkv/examples/layouts/china-high-speed.yaml }
 sandboxBank: { enabled: true }
 nodes:
   resources: { requests: { cpu: 150m, memory: 512Mi }, limits: { memory: 1Gi } }

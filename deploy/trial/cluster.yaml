@@ -18,4 +18,4 @@ deploy:
   gateways:
     - { host: web, shop: '0.0.0.0:7500', console: '0.0.0.0:7501', staff: '0.0.0.0:7503', http: 'web:7502' }
   bank: { host: bank, listen: 'bank:7600', publicUrl: 'http://localhost:7600' }
-  timetable: { host: timetable, feed: /opt/railkv/examples/sample-feed, days: 14 }
+  timetable: { host: timetable, feed: /opt/railkv/examples/sample-feed, days: 14, layout: /opt/railkv/examples/layouts/china-high-speed.yaml }

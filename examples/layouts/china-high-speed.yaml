@@ -1,4 +1,4 @@
-# Seat layouts of China's high-speed trains (G, D and C). railkv uses this file when no layout file is given or saved.
+# Seat layouts of China's high-speed trains (G, D and C). The sample timetable uses this file.
 #
 # `layouts` describes the train types. Each entry of `coaches` is one coach, or a range of identical coaches:
 #   coach    the coach number from 1 to 999, or a range such as 3-8. A train has at most 32 coaches
@@ -15,7 +15,9 @@
 #   routes   route_id values of the timetable
 #   stations names or stop_id values, of which the train calls at one. This tells apart the portions of a train that divides
 #   layout   the name of the layout
-# A rule without trains, lines, routes or stations matches every train. An import warns of any other rule that applies to no train.
+# A rule without trains, lines, routes or stations matches every train.
+# A name must be in the feed on some date. An exact match wins, and case and accents are otherwise ignored. The patterns of a rule
+# must fit some train if a later rule has no `trains`, because that rule would otherwise take the trains that they mean.
 layouts:
   sixteen-coaches: # 24 business, 112 first, 1,045 second
     coaches:

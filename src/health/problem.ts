@@ -71,6 +71,7 @@ export const PROBLEM_KINDS = [
   'runs-unamended',
   'runs-off-sale',
   'runs-shifted',
+  'source-settings',
   'timetable-note',
   'run-suspended',
   'suspension-overdue',

@@ -1,10 +1,12 @@
 /** Packs railkv-client and railkv, installs them outside the checkout, and uses them as different kinds of project would. */
+
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { startCluster, type TestCluster } from 'railkv/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { watch } from './faults/command-line.js';
 import { install, pack } from './npm.js';
 import { projectRoot } from './project-root.js';
@@ -65,7 +67,15 @@ it('railkv-client sells a ticket alone, in under 25 MB and without native code',
   expect(await run(alone, process.execPath, '-e', code)).toBe(EXPECTED);
 
   const date = new Date(Date.now() + 4 * 86_400_000).toISOString().slice(0, 10);
-  const feed = [join(projectRoot, 'examples/sample-feed'), '--from', date, '--days', '1'];
+  const feed = [
+    join(projectRoot, 'examples/sample-feed'),
+    '--from',
+    date,
+    '--days',
+    '1',
+    '--layout',
+    sampleLayout(),
+  ];
   await run(app, 'npx', 'railkv', 'timetable', 'import', ...feed, '--cluster', cluster.seeds.join());
   const sale = `require('railkv-client').connect({ seeds: ${JSON.stringify(cluster.seeds)}, caller: 'app' }).then(async (railkv) => {
     const { offers } = await railkv.tickets.search({ from: 'VNP', to: 'AOH', date: '${date}' });

@@ -1,6 +1,8 @@
 /** Runs each example as its header comment describes, against a real cluster with the sample timetable. */
+
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { until } from '../until.js';
 import { railkv, type Said, watch } from './faults/command-line.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
@@ -13,6 +15,8 @@ beforeAll(async () => {
     'timetable',
     'import',
     join(projectRoot, 'examples/sample-feed'),
+    '--layout',
+    sampleLayout(),
     '--from',
     'today',
     '--days',

@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { parseOrderReference } from '../../src/rules/orders/order-reference.js';
 import { lacksProgram } from '../prerequisites.js';
 import { until } from '../until.js';
@@ -26,6 +27,8 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
       'timetable',
       'import',
       join(projectRoot, 'examples/sample-feed'),
+      '--layout',
+      sampleLayout(),
       '--from',
       DATE,
       '--days',

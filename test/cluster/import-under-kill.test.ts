@@ -1,6 +1,8 @@
 /** Kills a node during a timetable import. The import continues, and a second import finds nothing missing. */
+
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { until } from '../until.js';
 import { railkv } from './faults/command-line.js';
 import { DATE, TicketCluster } from './faults/ticket-cluster.js';
@@ -14,7 +16,19 @@ afterAll(() => cluster.end());
 
 it('an import survives kill -9 of a leader, and the next import resumes an interrupted one', async () => {
   const feed = join(projectRoot, 'examples/sample-feed');
-  const args = ['timetable', 'import', feed, '--from', DATE, '--days', '20', '-o', 'json'];
+  const args = [
+    'timetable',
+    'import',
+    feed,
+    '--from',
+    DATE,
+    '--days',
+    '20',
+    '--layout',
+    sampleLayout(),
+    '-o',
+    'json',
+  ];
   const env = { RAILKV_CLUSTER: cluster.nodes.seeds.join(',') };
   const start = () => railkv(args, { cwd: cluster.directory, env });
   const firstRunIsThere = async (): Promise<boolean> => {

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { railkv, type Watched } from '../cluster/faults/command-line.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { figureLine } from '../figures.js';
@@ -60,6 +61,8 @@ export async function startSale(directory: string, { tls = false } = {}): Promis
     'timetable',
     'import',
     feed,
+    '--layout',
+    sampleLayout(),
     '--from',
     DATE,
     '--days',

@@ -1,8 +1,10 @@
 /** Tests how a visitor finds the stations and trains of the sample timetable, through the SDK on a simulated cluster. */
+
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type RailkvClient, stationName } from '../../src/client/index.js';
 import { sampleJourneys } from '../../src/client/tickets/sample-journeys.js';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { Cluster } from '../sim/cluster.js';
@@ -18,7 +20,7 @@ beforeAll(async () => {
   ({ tickets } = await connect(cluster, 'railway'));
   expect(await cluster.finish(tickets.sampleJourneys())).toEqual([]);
   const path = join(projectRoot, 'examples/sample-feed');
-  const plan = await readSource({ path, from: DATE, days: 1, layout: undefined, nowMs: EPOCH_MS });
+  const plan = await readSource({ path, from: DATE, days: 1, layout: sampleLayout(), nowMs: EPOCH_MS });
   await cluster.finish(tickets.registerLines(plan.lines));
   await cluster.finish(Promise.all([...plan.runs()].map((run) => tickets.publish(run))));
 });

@@ -1,6 +1,8 @@
 /** Checks the shop's budget of 50 KB for a first visit to a page, with the trains and coaches of the sample timetable. */
+
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import { readAssets } from '../../src/railway/web/main/asset-files.js';
 import { shopApp } from '../../src/railway/web/shop/app.js';
@@ -37,7 +39,7 @@ it('keeps every page of a purchase for five passengers within 50 KB', async () =
   sim.services.fares = { ...sim.services.fares, pairs: [...sim.services.fares.pairs, ...toHangzhou] };
   const path = join(projectRoot, 'examples/sample-feed');
   const date = '2026-12-03';
-  const plan = await readSource({ path, from: date, days: 2, layout: undefined, nowMs: EPOCH_MS });
+  const plan = await readSource({ path, from: date, days: 2, layout: sampleLayout(), nowMs: EPOCH_MS });
   await sim.railway.tickets.registerLines(plan.lines);
   await Promise.all([...plan.runs()].map((run) => sim.railway.tickets.publish(run)));
 

@@ -21,6 +21,7 @@ import * as contradictions from '../../src/store/tickets/commands/validation/pla
 import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
+import { selfDriving } from './self-driving.js';
 
 const DATE = '2026-12-03';
 const TRAINS = 20;
@@ -35,42 +36,6 @@ let tickets: TicketsApi;
 let feed: string;
 let nowMs: number;
 
-/** Makes each call let simulated time pass by itself, because the code under test also waits for real files. */
-function selfDriving(api: TicketsApi): TicketsApi {
-  let last: Promise<unknown> = Promise.resolve();
-  const drive = <T>(call: () => Promise<T>): Promise<T> => {
-    const result = last.then(() => cluster.finish(call()));
-    last = result.catch(() => undefined);
-    return result;
-  };
-  const names = [
-    'lines',
-    'stations',
-    'registerLines',
-    'publish',
-    'run',
-    'buy',
-    'setSale',
-    'amend',
-    'cancelRun',
-    'previewAmend',
-    'previewCancelRun',
-    'reportSource',
-    'resolveRun',
-    'search',
-  ] as const;
-  const calls = names.map((name) => [
-    name,
-    (...args: unknown[]) => drive(() => Reflect.apply(api[name], api, args) as Promise<unknown>),
-  ]);
-  return {
-    ...(Object.fromEntries(calls) as TicketsApi),
-    async *runs(line, options) {
-      yield* await drive(() => Array.fromAsync(api.runs(line, options)));
-    },
-  };
-}
-
 /** Writes the daily trains ICE1 to ICE20. A train whose calls are empty is left out. */
 function setTrains(changed: Readonly<Record<number, readonly string[]>> = {}): void {
   const numbers = Array.from({ length: TRAINS }, (_, at) => at + 1).filter((n) => changed[n]?.length !== 0);
@@ -82,7 +47,7 @@ function setTrains(changed: Readonly<Record<number, readonly string[]>> = {}): v
 
 beforeEach(async () => {
   cluster = await Cluster.start({ seed: 1 });
-  tickets = selfDriving((await connect(cluster, 'railway')).tickets);
+  tickets = selfDriving(cluster, (await connect(cluster, 'railway')).tickets);
   feed = writeFeed({});
   nowMs = EPOCH_MS;
   setTrains();
@@ -257,9 +222,8 @@ describe('timetable follow', () => {
 
   it("publishes a date a day before its sale opens, with each station's opening time", async () => {
     const opensTable = join(feed, 'opens.tsv');
-    writeFileSync(opensTable, 'Station;Opens\nDüsseldorf Hbf;9:30\nAtlantis;10:00\n');
-    const { warnings } = await follower({ opensAt: '08:00', opensTable, closesBefore: '5m' }).round();
-    expect(warnings).toEqual([expect.stringContaining('Atlantis')]);
+    writeFileSync(opensTable, 'Station;Opens\nDüsseldorf Hbf;9:30\n');
+    await follower({ opensAt: '08:00', opensTable, closesBefore: '5m' }).round();
     const opensMs = ['08:00', '09:30', '08:00'].map((time) => Date.parse(`2026-12-02T${time}+01:00`));
     expect((await read(1, '2026-12-04')).sale).toEqual({ opensMs, closesBeforeS: 300 });
     await expect(buy(1, 'B', '2026-12-04')).rejects.toMatchObject({ reason: 'NOT_YET_ON_SALE' });

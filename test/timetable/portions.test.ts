@@ -222,9 +222,9 @@ describe('trips of one train', () => {
 });
 
 it('leads from a train without a layout to a file that fits it', async () => {
-  const args = ['timetable', 'import', folderOf([DIVIDING[0]!]), '--from', FIRST, '--dry-run'];
+  const args = ['timetable', 'import', folderOf([DIVIDING[0]!]), '--from', FIRST];
   const [, file = ''] = /cp\s+(\/\S+)\s+seats\.yaml/.exec((await runWith(args, {})).stderr) ?? [];
-  expect((await runWith([...args, '--layout', file], {})).code).toBe(EXIT.ok);
+  expect((await runWith([...args, '--dry-run', '--layout', file], {})).code).toBe(EXIT.ok);
 });
 
 describe('a decision', () => {

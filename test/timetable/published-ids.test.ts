@@ -52,7 +52,7 @@ rules: [{ ${rule}, layout: long }, { layout: short }]`,
     client: async () => railway.client,
     source: (nowMs) => ({ path, from: DEFAULTS.from, days, layout, lines, nowMs }),
     values: { isWhole: true },
-    sale: hasOpeningTimes ? { opens: { daysAhead: 0, timeS: 0, table: join(path, 'opens.csv') } } : {},
+    sale: hasOpeningTimes ? { opensDays: 0, opensTable: join(path, 'opens.csv') } : {},
     clock: { nowMs: () => DEFAULTS.nowMs, wait: async () => undefined },
   });
   try {

@@ -8,6 +8,7 @@ import type { Hono } from 'hono';
 import type { BarcodeVerifier, RailkvClient } from '../../src/client/index.js';
 import { type Clock, silentLogger } from '../../src/env/env.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
+import { sampleLayout } from '../../src/railway/timetable/layout/layout-file.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import type { Gateway, Identity } from '../../src/railway/web/gateway.js';
 import { StaffSessions } from '../../src/railway/web/identity/staff-sessions.js';
@@ -150,7 +151,7 @@ export async function publishSample(sim: SimGateway, date: string): Promise<void
     path,
     from: date,
     days: 1,
-    layout: undefined,
+    layout: sampleLayout(),
     nowMs: gateway.clock.wallMs(),
   });
   await railway.tickets.registerLines(plan.lines);

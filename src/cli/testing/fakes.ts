@@ -1,4 +1,5 @@
 /** Fakes for CLI tests: a terminal that records its output, and a client whose responses the test provides. */
+
 import type {
   ClusterApi,
   ConnectOptions,
@@ -13,6 +14,7 @@ import type {
   TicketsApi,
 } from '../../client/index.js';
 import type { ExitCode } from '../../proto/exit-codes.js';
+import { FLOOR_LEVEL } from '../../proto/versions.js';
 import type { CliHost } from '../host.js';
 import { runCli } from '../program.js';
 import type { Terminal } from '../terminal.js';
@@ -59,6 +61,7 @@ export interface FakeApis {
   readonly tickets?: Partial<TicketsApi>;
   /** If `scan` or `get` is omitted, the fake client has no keys. */
   readonly kv?: Partial<KvApi>;
+  /** If `level` is omitted, the cluster has the lowest level, at which an import stores no source. */
   readonly cluster?: Partial<ClusterApi>;
   readonly operations?: Partial<OperationsApi>;
   /** If this is omitted, the fake client reports that no order service is running. */
@@ -96,7 +99,7 @@ export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
         : { scan: () => each([]), get: () => Promise.resolve(undefined), ...apis.kv },
       'kv',
     ),
-    cluster: strict<ClusterApi>(apis.cluster ?? {}, 'cluster'),
+    cluster: strict<ClusterApi>({ level: () => Promise.resolve(FLOOR_LEVEL), ...apis.cluster }, 'cluster'),
     operations: strict<OperationsApi>(apis.operations ?? {}, 'operations'),
     orders: strict<OrdersApi>(
       { available: () => Promise.resolve(apis.orders !== undefined), ...apis.orders },

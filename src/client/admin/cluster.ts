@@ -1,7 +1,7 @@
 /** Implements `ClusterApi` with calls to the placement driver and to individual nodes. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { ADMIN, type Method } from '../../proto/services.js';
+import { ADMIN, type Method, PLACEMENT } from '../../proto/services.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
@@ -41,6 +41,14 @@ export class ClusterCalls {
   /** Returns the cluster's id, nodes and defaults, as recorded by the placement driver. */
   describe(options: CallOptions = {}): Promise<Cluster> {
     return this.placement.cluster(this.context.readDeadline(options));
+  }
+
+  /**
+   * Returns the cluster level.
+   * @internal
+   */
+  async level(options: CallOptions = {}): Promise<number> {
+    return (await this.placement.read(PLACEMENT.getCluster, {}, this.context.readDeadline(options))).level;
   }
 
   /**

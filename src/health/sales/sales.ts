@@ -7,6 +7,7 @@ import {
   SHARED_SEATS_KEYS,
   UNAMENDED_KEYS,
 } from '../../rules/trains/ambiguous-trains.js';
+import type { SourceNotice } from '../../rules/trains/source-keys.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from '../cluster-view.js';
@@ -37,6 +38,7 @@ import { type Blocker, type Finding, findBlocker } from './on-sale.js';
 import { outdatedRunProblems } from './outdated-runs.js';
 import { RoomCheck } from './room-openings.js';
 import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
+import { findSourceNotices, sourceProblems } from './source-notices.js';
 import { findUnsettled, suspensionProblems } from './suspended-runs.js';
 
 export interface SalesView extends OutboxView {
@@ -56,6 +58,7 @@ export interface SalesView extends OutboxView {
   readonly unamended?: readonly AmbiguousTrains[];
   /** The runs that have the same coaches as another portion of their train. */
   readonly sharedSeats?: readonly AmbiguousTrains[];
+  readonly sourceNotices?: readonly SourceNotice[] | undefined;
   /** The runs with an unconfirmed cancellation. */
   readonly unsettled?: readonly RunSummary[];
   /** The notes about waiting rooms that do not fit the timetable. */
@@ -110,10 +113,11 @@ export async function viewSales(
     const ambiguous = await findAmbiguous(client, nowMs, call);
     const unamended = await findAmbiguous(client, nowMs, call, UNAMENDED_KEYS);
     const sharedSeats = await findAmbiguous(client, nowMs, call, SHARED_SEATS_KEYS);
+    const sourceNotices = await unlessFailed(() => findSourceNotices(client, call));
     const settings =
       view.cluster.sales === 'paid' ? await unlessFailed(() => client.rooms.settings(call)) : undefined;
     const roomNotes = settings === undefined ? [] : await roomCheck.notes(client, settings.rooms, timetable);
-    known = { ...known, emptyDates, roomNotes, ambiguous, unamended, sharedSeats };
+    known = { ...known, emptyDates, roomNotes, ambiguous, unamended, sharedSeats, sourceNotices };
     // A failure of this listing is reported, because it may hide passengers who wait for a refund.
     const unsettled = await findUnsettled(client, lines, call);
     return { ...known, lines, unsettled };
@@ -146,6 +150,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...ambiguousProblems(view.ambiguous),
   ...unamendedProblems(view.unamended),
   ...sharedSeatProblems(view.sharedSeats),
+  ...sourceProblems(view.sourceNotices),
   ...suspensionProblems(view.unsettled ?? [], clusterTimeMs(view)),
   ...outdatedRunProblems(
     view.unsettled ?? [],

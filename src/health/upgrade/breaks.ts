@@ -92,6 +92,30 @@ export const BREAKS = {
     gain: 'No train is shown to arrive before it leaves.',
     step: 'In `tickets.setDelays`, carry a delay on to the later stops for which you have no estimate, instead of passing 0.',
   },
+  'no-default-layout': {
+    title:
+      'The first import of a feed needs `--layout`. Neither the Chinese layout nor that of `railkv start` is a default.',
+    gain: "No import invents seats. A feed that is already published needs no layout: its runs keep their coaches, and new dates get those of each train's latest run.",
+    step: 'If an import, a follower or `deploy.timetable` has no layout, name the one that it has used, such as `examples/layouts/china-high-speed.yaml`. Otherwise its new trains are left out.',
+  },
+  'stored-sources': {
+    title:
+      "From level 33, the cluster stores the options of a feed's next import, and later imports inherit them. One that differs needs consent, and a follower ignores it.",
+    gain: 'An import that omits an option changes no seats or sale times.',
+    step: 'Before the level rises to 33, give all imports and followers of a feed the same options, and give supplements with different options their own `--source`. To change an option or its file later, pass it to `timetable import`, in a script with `--yes`.',
+  },
+  'dropped-routes': {
+    title:
+      'A route that a feed drops goes off sale, and a new `--railway` or `--source` for published trains is refused with `ALREADY_PUBLISHED`.',
+    gain: 'No ticket is sold for a withdrawn route, and a misspelt key sells no seat twice.',
+    step: 'If a feed has only some of the lines that it has published, select them with `--line`. Cancel the runs of a route that was dropped before level 33 with `railkv run cancel`.',
+  },
+  'unmatched-layout-names': {
+    title:
+      'A layout rule or a table of opening times is refused if it names a line, route, station or train that the feed has on no date.',
+    gain: 'A misspelt name sells no longer train, and opens no sale early. Case and accents are ignored.',
+    step: 'Before the upgrade, run `railkv timetable import --dry-run` of 0.11 with your options and `--cluster`, and correct or remove the names that it lists.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

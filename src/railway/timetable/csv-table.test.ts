@@ -1,6 +1,6 @@
 import iconv from 'iconv-lite';
 import { describe, expect, it } from 'vitest';
-import { saleSchedule } from './publish/sale-rules.js';
+import { readOpeningTimes, saleSchedule } from './publish/sale-rules.js';
 import { GOOD_FEED, planOf, writeFeed } from './testing/feeds.js';
 
 type Rewrite = (text: string) => string | Buffer;
@@ -114,7 +114,9 @@ describe('a table', () => {
   });
 
   it('of opening times finds a station whose name has a no-break space', async () => {
-    const table = `${writeFeed({ 'opens.csv': 'station,opens\nKöln\u00a0Hbf,08:30\n' })}/opens.csv`;
+    const table = await readOpeningTimes(
+      `${writeFeed({ 'opens.csv': 'station,opens\nKöln\u00a0Hbf,08:30\n' })}/opens.csv`,
+    );
     const { warnings } = await saleSchedule({ opens: { daysAhead: 14, timeS: 0, table } }, await planOf({}));
     expect(warnings).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { TimetableError } from './finding.js';
-import { defaultLayouts } from './layout/layout-file.js';
+import { readLayouts, sampleLayout } from './layout/layout-file.js';
 import { readTimetable } from './read-timetable.js';
 import { DEFAULTS, GOOD_FEED, namesOf, planOf, stopTimes, writeFeed, writeZip } from './testing/feeds.js';
 
@@ -445,7 +445,7 @@ describe('a run that cannot be sold is refused with its reason', () => {
   });
 
   it('a train that no layout fits', async () => {
-    const plan = await planOf({}, { layouts: defaultLayouts() });
+    const plan = await planOf({}, { layouts: readLayouts(sampleLayout()) });
     expect(plan.runCount).toBe(0);
     expect(plan.refused).toMatchObject([{ reason: 'NO_LAYOUT', count: 13 }]);
     expect(plan.refused[0]?.examples).toHaveLength(3);
@@ -502,7 +502,7 @@ describe('the sample timetable', () => {
       const plan = await readTimetable('examples/sample-feed', {
         ...DEFAULTS,
         from,
-        layouts: defaultLayouts(),
+        layouts: readLayouts(sampleLayout()),
       });
       expect(plan.findings).toEqual([]);
       expect(plan.refused).toEqual([]);
@@ -515,7 +515,7 @@ describe('the sample timetable', () => {
     const plan = await readTimetable('examples/sample-feed', {
       ...DEFAULTS,
       days: 1,
-      layouts: defaultLayouts(),
+      layouts: readLayouts(sampleLayout()),
     });
     for (const line of plan.lines) expect(line.stations.map((station) => station.code)).toContain('KNH');
     expect([...plan.runs()].some(({ stops }) => (stops.at(-1)?.arrivalS ?? 0) > 86_400)).toBe(true);

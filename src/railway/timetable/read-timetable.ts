@@ -16,11 +16,12 @@ import { type Calendar, readCalendar } from './calendar.js';
 import type { TripProblem } from './calls.js';
 import { catalogueEntries } from './catalogue-entries.js';
 import type { Termini } from './cities.js';
+import { feedNames, layoutKey, selectLines } from './feed-names.js';
 import { checkPeriod } from './feed-period.js';
 import { openFeed } from './feed-source.js';
 import { Findings, TimetableError } from './finding.js';
 import { groupBy } from './group-by.js';
-import { ANY_LAYOUT, type LayoutQuery, type SeatLayout } from './layout/seat-layouts.js';
+import { ANY_LAYOUT, type SeatLayout } from './layout/seat-layouts.js';
 import { RefusalList } from './refusal-list.js';
 import { readAgencies, readRoutes } from './routes.js';
 import { lengthProblem, limitProblem } from './run-limits.js';
@@ -73,7 +74,10 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
   await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
   const modes = new Set<Mode>(options.modes ?? ['rail']);
   const parts = { feed, findings, stations, routes, calendar, modes, numberBy, trainLines };
-  const trips = await readTrips(parts, translations);
+  const otherTrains = options.layouts.definition?.rules.some(({ trains }) => trains)
+    ? new Set<string>()
+    : undefined;
+  const trips = await readTrips({ ...parts, otherTrains }, translations);
   const inSeat = await readInSeatTransfers(feed, findings);
   const { timezone } = agencies;
   const lines = new Set(
@@ -103,15 +107,18 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
   };
   const lineIds = await lineIdsOf(input);
   const all = trainLines?.all() ?? [...routes.values()].map((route) => route.line);
-  const selected = options.lines && selectLines(options.lines, new Set(all), lineIds);
+  const selected = options.lines && selectLines(options.lines, new Set(all), lineIds, options);
+  const layouts = options.layouts.inFeed(
+    feedNames({ lines: all, lineIds, routes, stations, trips, otherTrains }),
+  );
   const withNeighbours = input.transfers?.some(rankOf)
-    ? await readNeighbours({ ...input, lineIds }, parts, inSeat)
+    ? await readNeighbours({ ...input, lineIds, options: { ...options, layouts } }, parts, inSeat)
     : undefined;
   return new Planner({
     ...input,
     lineIds,
     withNeighbours,
-    options: { ...options, lines: selected },
+    options: { ...options, layouts, lines: selected },
   }).plan();
 }
 
@@ -149,22 +156,6 @@ async function lineIdsOf(input: PlannerInput): Promise<PlannerInput['lineIds']> 
   if (published === undefined || (lines === undefined && !layouts.namesLines)) return new Map();
   const options = { ...input.options, lines: undefined, layouts: ANY_LAYOUT };
   return (await published(new Planner({ ...input, options, findings: new Findings() }).plan())).lines;
-}
-
-/** @returns the ids in the feed of the lines that are asked for */
-function selectLines(
-  asked: readonly string[],
-  all: ReadonlySet<string>,
-  lineIds: PlannerInput['lineIds'],
-): string[] {
-  const idsOf = (line: string): readonly string[] => lineIds.get(line) ?? [line];
-  const known = new Set([...all].flatMap(idsOf));
-  const unknown = asked.filter((line) => !known.has(line));
-  if (unknown.length === 0) return [...all].filter((line) => idsOf(line).some((id) => asked.includes(id)));
-  const some = [...known].sort().slice(0, 10).join(', ');
-  throw new TimetableError(
-    `the timetable has no line ${unknown.join(', ')}; it has ${known.size}, such as ${some}`,
-  );
 }
 
 interface PlannerInput
@@ -297,6 +288,8 @@ class Planner {
       runCount,
       refused: this.#refusals.list(),
       refusedCount: this.#refusals.count,
+      layoutCheck: options.layouts.check,
+      unusedRules: () => options.layouts.unusedRules(),
       findings: findings.list(),
       findingCounts: findings.counts(),
       stations: [...new Set(this.#input.stations.values())],
@@ -449,17 +442,6 @@ class Planner {
       );
   }
 }
-
-const layoutKey = (
-  { route, train, stations, stopIds }: FeedTrip,
-  lineIds: PlannerInput['lineIds'],
-): LayoutQuery => ({
-  line: route.line,
-  lineIds: lineIds.get(route.line),
-  route: route.id,
-  train,
-  stations: [...stations.map(({ name }) => name), ...stopIds],
-});
 
 function datesAdvice({ first, last }: { first: string; last: string }, today: string): string {
   if (last <= today)

@@ -6,6 +6,7 @@
 import type { LineRegistration, RunPlan, RunSummary, Station } from '../../client/index.js';
 import type { Termini } from './cities.js';
 import type { Finding, FindingCode } from './finding.js';
+import type { LayoutCheck } from './layout/rule-names.js';
 import type { SeatLayouts } from './layout/seat-layouts.js';
 import type { FeedStation } from './stations.js';
 import type { FeedTransfer } from './transfers.js';
@@ -29,6 +30,8 @@ export interface TimetableOptions {
   readonly modes?: readonly Mode[] | undefined;
   /** The lines to import. The default is all lines. */
   readonly lines?: readonly string[] | undefined;
+  /** The published ids of the source's lines. `lines` may name one that the feed has dropped. */
+  readonly formerLines?: readonly string[] | undefined;
   /** A prefix for line and station ids, which avoids conflicts with other railways in the cluster. There is none by default. */
   readonly railway?: string | undefined;
   readonly layouts: SeatLayouts;
@@ -157,6 +160,9 @@ export interface TimetablePlan {
   /** The rejected runs, grouped by reason. Empty if every run of the feed can be published. */
   readonly refused: readonly Refusals[];
   readonly refusedCount: number;
+  readonly layoutCheck: LayoutCheck;
+  /** Describes the layout's rules that apply to no planned train. */
+  unusedRules(): readonly string[];
   /** The first 1,000 warnings. */
   readonly findings: readonly Finding[];
   readonly findingCounts: ReadonlyMap<FindingCode, number>;

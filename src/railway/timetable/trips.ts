@@ -68,6 +68,8 @@ export interface FeedParts {
   readonly numberBy: string | undefined;
   /** Present if a train's line depends on its number and not on its route. */
   readonly trainLines: TrainLines | undefined;
+  /** Receives the names that the trips of other dates may have. */
+  readonly otherTrains?: Set<string> | undefined;
 }
 
 /** Returns the trips in the order of trips.txt. @throws TimetableError if the `numberBy` column is missing or always empty */
@@ -109,7 +111,7 @@ class TripReader {
   }
 
   trip(row: CsvRow): void {
-    const { findings, routes, calendar, numberBy } = this.parts;
+    const { findings, routes, calendar, numberBy, otherTrains } = this.parts;
     const id = row.get('trip_id');
     const service = row.get('service_id');
     const route = routes.get(row.get('route_id'));
@@ -129,8 +131,11 @@ class TripReader {
     } else if (route === undefined)
       leaveOut('UNKNOWN_ROUTE', `route ${row.get('route_id')} is not in routes.txt`);
     else if (!calendar.knows(service)) leaveOut('UNKNOWN_SERVICE', `service ${service} is in no calendar`);
-    else if (calendar.daysOf(service).length === 0) this.#others.add(id);
-    else
+    else if (calendar.daysOf(service).length === 0) {
+      this.#others.add(id);
+      const train = otherTrains && (route.number || numberOfTrip(row, numberBy));
+      for (const name of train ? [train] : [numberOfRoute(route), id]) otherTrains?.add(name);
+    } else
       this.#trips.set(id, {
         id,
         fileLine: row.line,

@@ -2,12 +2,14 @@
  * The load of a steady sale: one day of a timetable, sold at half the peak rate. Requests follow a fixed schedule, whatever the cluster
  * does, and only the SDK retries them.
  */
+
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient, RunDetail, RunKey } from '../../../src/client/index.js';
 import { inParallel } from '../../../src/env/in-parallel.js';
 import { compareText } from '../../../src/env/sorted.js';
+import { sampleLayout } from '../../../src/railway/timetable/layout/layout-file.js';
 import { DAY_MS } from '../../../src/rules/dates.js';
 import { writeFeed } from '../../cluster/generated-feed.js';
 import { projectRoot } from '../../cluster/project-root.js';
@@ -74,7 +76,15 @@ async function putOnSale(stage: Stage): Promise<RunDetail[][]> {
   const feed = feedOf(stage);
   const { cli, railkv } = stage.cluster;
   const dates = date === undefined ? ['--from', SALE_DATE] : ['--from', date, '--as', SALE_DATE];
-  const printed = await cli.done('timetable', 'import', feed, ...dates, ...(line ? ['--line', ...line] : []));
+  const printed = await cli.done(
+    'timetable',
+    'import',
+    feed,
+    '--layout',
+    sampleLayout(),
+    ...dates,
+    ...(line ? ['--line', ...line] : []),
+  );
   stage.say(printed.trim().split('\n').at(-1) ?? '');
   const byLine = await runKeys(railkv, SALE_DATE);
   if (byLine.length === 0) throw new Error(`no train runs on ${SALE_DATE}`);

@@ -6,13 +6,14 @@ import { resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import type { SoldFares } from '../../../railway/fares/fare-table.js';
 import { checkFeedFares, type FareCoverage, journeysOf } from '../../../railway/fares/gtfs/fare-coverage.js';
-import { publishedIds } from '../../../railway/timetable/match/match-feed.js';
+import { ANY_LAYOUT } from '../../../railway/timetable/layout/seat-layouts.js';
 import {
   exceededLimits,
   refuseIfExceeded,
   suggestTrainLines,
 } from '../../../railway/timetable/publish/line-limits.js';
-import { readSource, type SourceOptions } from '../../../railway/timetable/publish/source.js';
+import { layoutsOf, readSource, type SourceOptions } from '../../../railway/timetable/publish/source.js';
+import { prepareImport } from '../../../railway/timetable/sources/prepare-import.js';
 import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
 import { addDays, DAY_MS } from '../../../rules/dates.js';
 import { plural } from '../../../text/format.js';
@@ -25,12 +26,17 @@ import { type FeedFlags, linesPerGroupOf, sourceOptions } from '../timetable/fee
 import { renderTally, unpublishedAdvice } from '../timetable/import-report.js';
 import { nothingToPublish, renderOutline } from '../timetable/outline.js';
 import { publishWithProgress } from '../timetable/publish-with-progress.js';
-import type { FeedWindow } from './rolling-window.js';
+import { renderChangedSettings } from '../timetable/settings-consent.js';
+import { type FeedWindow, settingsOf } from './rolling-window.js';
 import type { ExampleJourney } from './suggestions.js';
 
 export interface OwnFeedOptions {
   readonly path: string;
   readonly values: FeedFlags;
+  /** The options of this start, without the remembered ones. Only they change the stored settings of the feed's source. */
+  readonly given: Partial<FeedFlags>;
+  /** Whether an earlier start has published a feed. */
+  readonly hasPublished: boolean;
   /** The layout file that applies if `values` names none. */
   readonly defaultLayout: string;
   /** The fares that the user named, which replace those of the feed. */
@@ -71,35 +77,44 @@ export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
       describeFares(coverage).join('\n'),
       `correct the fare files of the feed, or ${ADD_FARE_TABLE}`,
     );
-  const notes = [
-    ...(lineBy === values.lineBy
+  const lineNotes =
+    lineBy === values.lineBy
       ? []
       : [
           `the feed has too many routes for a Raft group each, so its lines are made with --line-by ${lineBy}`,
-        ]),
+        ];
+  const seatNote =
     values.layout === undefined
       ? `seats: GTFS has none, so every train has ${seatsOf(plan)}; --layout FILE gives your own, as in ${options.defaultLayout}`
-      : `seats: from ${values.layout}`,
-    ...fareNotes(coverage, options),
-  ];
+      : `seats: from ${values.layout}`;
+  const window = windowOf(options, plan, lineBy);
   return {
     lineBy,
     hasFares: coverage.kind !== 'none',
     example: exampleOf(plan, coverage, terminal.now()),
-    window: windowOf(options, plan, lineBy),
+    window,
     async publish(client) {
-      // The first read had no cluster to ask for the published ids, by which the user's layout rules may name lines.
-      const published = publishedIds(async () => client, {});
-      const isReadAgain = values.layout !== undefined && (await client.tickets.lines()).length > 0;
-      const current = isReadAgain ? await readSource({ ...source, published }) : plan;
+      // The first read had no cluster to ask for the stored settings and the published ids.
+      const given = { ...options.given, from: values.from, days: values.days };
+      const prepared = await prepareImport(client, {
+        source: sourceOptions(path, given, terminal.now()),
+        values: { linesPerGroup: linesPerGroupOf(given), isWhole: true },
+        fallback: () => settingsOf(window),
+      });
+      const { plan: current, stored, differences, warnings } = prepared;
       const progress = startProgress(terminal, 'runs', current.runCount);
-      const tally = await publishWithProgress(
-        current,
-        { lineBy, linesPerGroup: linesPerGroupOf(values), isWhole: true },
-        { client, terminal, progress },
-      );
+      const tally = await publishWithProgress(current, prepared.values, { client, terminal, progress });
+      const isInherited = given.layout === undefined && stored?.settings.layout !== undefined;
+      const notes = [
+        ...lineNotes,
+        isInherited
+          ? 'seats: as in earlier imports, which railkv timetable sources shows; --layout FILE gives others'
+          : seatNote,
+        ...warnings.map((warning) => `warning: ${warning}`),
+        ...fareNotes(coverage, options),
+      ];
       const { aside, next = '' } = unpublishedAdvice(tally);
-      const report = `${path}: ${renderOutline(current)}${renderTally(tally)}${aside}${next}`;
+      const report = `${path}: ${renderOutline(current)}${renderChangedSettings(differences)}${renderTally(tally)}${aside}${next}`;
       return [...report.trimEnd().split('\n'), ...notes];
     },
   };
@@ -133,9 +148,16 @@ async function readPlan({
   path,
   values,
   defaultLayout,
+  hasPublished,
   terminal,
 }: OwnFeedOptions): Promise<{ plan: TimetablePlan; source: SourceOptions }> {
-  const source = { ...sourceOptions(path, values, terminal.now()), layout: values.layout ?? defaultLayout };
+  const layouts = layoutsOf(values.layout ?? defaultLayout, values.encoding);
+  // Rules may name published lines by ids that the feed has replaced, so their names are checked once the cluster can be asked.
+  const layout = hasPublished ? ANY_LAYOUT : layouts;
+  const source = {
+    ...sourceOptions(path, values, terminal.now()),
+    layout: values.layout === undefined ? layouts : layout,
+  };
   const linesPerGroup = linesPerGroupOf(values);
   let { lineBy } = values;
   let plan = await readSource(source);

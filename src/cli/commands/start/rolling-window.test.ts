@@ -54,6 +54,8 @@ describe('the rolling window of start', () => {
     const feed = await readOwnFeed({
       path: writeFeed({}),
       values: { from: '2026-12-01', as: '2026-11-25', days: '2' },
+      given: {},
+      hasPublished: false,
       defaultLayout: 'examples/layouts/one-class.yaml',
       fares: undefined,
       sold: {},

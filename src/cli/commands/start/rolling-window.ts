@@ -10,7 +10,8 @@ import { z } from 'zod';
 import type { RailkvClient } from '../../../client/index.js';
 import { replaceFile } from '../../../ops/local-cluster/replace-file.js';
 import { TimetableFollower } from '../../../railway/timetable/follow/follower.js';
-import type { SourceOptions } from '../../../railway/timetable/publish/source.js';
+import { layoutsOf, type SourceOptions } from '../../../railway/timetable/publish/source.js';
+import type { Settings } from '../../../railway/timetable/sources/settings.js';
 import { MODES } from '../../../railway/timetable/transport-mode.js';
 import { addDays } from '../../../rules/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -19,9 +20,10 @@ import { errorReportOf } from '../../output/errors.js';
 import type { Terminal } from '../../terminal.js';
 import { SETTLE_MS } from '../timetable/follow.js';
 import { describeRound, renderFindings } from '../timetable/round-report.js';
-import { WINDOW_FILE } from '../timetable/saved-layout.js';
 import { sampleSource } from './sample.js';
 
+/** The file in the data directory that names the feed to keep on sale. */
+const WINDOW_FILE = '.window.json';
 const EVERY_MS = 3_600_000;
 
 const feedSchema = z.object({
@@ -32,6 +34,7 @@ const feedSchema = z.object({
   firstDate: z.string(),
   /** The number of days by which --as moves the feed's dates. */
   shiftDays: z.number().int(),
+  // The other fields apply only while the cluster has not stored the feed's settings, as below level 33.
   layout: z.string().optional(),
   lineBy: z.string().optional(),
   linesPerGroup: z.number().int().min(1).optional(),
@@ -134,8 +137,13 @@ export class RollingWindow {
     const { feed } = stored;
     const common = { client, settleMs, clock: { nowMs: () => terminal.now(), wait } };
     if (feed !== 'sample') {
-      const values = { isWhole: true, lineBy: feed.lineBy, linesPerGroup: feed.linesPerGroup };
-      return new TimetableFollower({ ...common, values, source: (nowMs) => feedSource(feed, nowMs) });
+      const source = (nowMs: number): SourceOptions => feedSource(feed, nowMs);
+      return new TimetableFollower({
+        ...common,
+        values: { isWhole: true },
+        source,
+        fallback: () => settingsOf(feed),
+      });
     }
     if (sample === undefined) return undefined;
     const source = (nowMs: number): SourceOptions => sampleSource(sample, 'tomorrow', nowMs);
@@ -144,10 +152,27 @@ export class RollingWindow {
 }
 
 function feedSource(
-  { timezone, firstDate, shiftDays, layout, ...source }: FeedWindow,
+  { path, days, timezone, firstDate, shiftDays }: FeedWindow,
   nowMs: number,
 ): SourceOptions {
   const tomorrow = addDays(dateIn(timezone, nowMs), 1);
   const as = firstDate > tomorrow ? firstDate : tomorrow;
-  return { ...source, layout, from: addDays(as, -shiftDays), as, nowMs };
+  return { path, days, layout: undefined, from: addDays(as, -shiftDays), as, nowMs };
 }
+
+/** @throws UsageError if the layout file is not usable */
+export const settingsOf = ({
+  layout,
+  lineBy,
+  linesPerGroup,
+  numberBy,
+  modes,
+  encoding,
+}: FeedWindow): Settings => ({
+  layout: layoutsOf(layout, encoding).definition,
+  lineBy,
+  linesPerGroup,
+  numberBy,
+  modes,
+  encoding,
+});

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import { packageRoot } from '../../../ops/launch/package-root.js';
+import { sampleLayout } from '../../../railway/timetable/layout/layout-file.js';
 import { readSource, type SourceOptions } from '../../../railway/timetable/publish/source.js';
 import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -19,7 +20,7 @@ export const sampleSource = (path: string, from: string, nowMs: number): SourceO
   path,
   from,
   days: SAMPLE_DAYS,
-  layout: undefined,
+  layout: sampleLayout(),
   nowMs,
 });
 

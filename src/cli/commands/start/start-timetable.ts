@@ -68,6 +68,8 @@ export async function startTimetable(
       : await readOwnFeed({
           path: given.feed,
           values: { ...values, from: values.from ?? 'tomorrow', days: values.days ?? '7' },
+          given,
+          hasPublished: rememberedFeed(file.places.data).feed !== undefined,
           defaultLayout: join(examples, 'layouts', 'one-class.yaml'),
           fares: services?.fares ?? values.fares,
           sold: {

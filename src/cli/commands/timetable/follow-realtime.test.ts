@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import type { DelayReport, RunKey } from '../../../client/index.js';
 import { planOf, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import type { Invocation } from '../../invocation.js';
+import { fakeClient } from '../../testing/fakes.js';
 import { followRealtime } from './follow-realtime.js';
 
 /** The night train that started on 1 December is still on its way. */
@@ -37,13 +38,12 @@ async function poll(feedMs: number, afterFirst?: (path: string) => void) {
   const invocation = {
     json: false,
     terminal: { now: () => NOW_MS, out },
-    client: () => Promise.resolve({ tickets }),
+    client: () => Promise.resolve({ tickets, kv: fakeClient({}).kv }),
   };
   const source = (nowMs: number) => ({
     path,
     from: 'today',
     days: 15,
-    // The default layout fits no train of this feed, and delays must apply all the same.
     layout: undefined,
     nowMs,
   });

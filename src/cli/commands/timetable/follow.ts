@@ -20,10 +20,9 @@ import { clusterOptions, collect, type OptionsOf, parseCount } from '../../optio
 import { errorReportOf, renderError } from '../../output/errors.js';
 import { feedOptions, sourceOptions } from './feed-options.js';
 import { followRealtime } from './follow-realtime.js';
-import { hasOpeningTime, publishOptions, publishValues, saleRules } from './publish-options.js';
+import { hasOpeningTime, publishOptions, publishValues, saleOptions } from './publish-options.js';
 import { realtimeHeaders } from './realtime-headers.js';
 import { describeRound, renderApplied, renderFindings, roundJson } from './round-report.js';
-import { layoutFor } from './saved-layout.js';
 
 type FollowFlags = OptionsOf<typeof addFollow>;
 
@@ -41,6 +40,8 @@ const EVERY_MS_MAX = 12 * 3_600_000;
 
 const NOTES = `It runs until it is stopped. Each round imports today and the next N days, and skips the runs that are already published, so it
 is safe to run two followers. If the feed is missing or invalid, or the cluster is unreachable, it reports that and tries again.
+The first import of a feed needs --layout. Later ones inherit the settings of its source (railkv timetable sources). If an option
+differs from them, a follower keeps the stored setting and reports that, because only railkv timetable import can change it.
 With an opening time, the sale of a date opens N days before the departure. Sale times apply only to runs that are not published yet.
 A run that the feed changes or drops goes off sale. Its change is applied once it has been in the feed for 30 minutes. Cancelling
 a run, ending an order or taking a passenger's seat needs --amend. If that concerns more than 5 % of a day's runs, they stay off
@@ -77,7 +78,7 @@ export function addFollow(timetable: Command, cli: Cli) {
     command,
     [
       'railkv timetable follow gtfs.zip --days 15',
-      'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
+      'railkv timetable follow gtfs.zip --days 15 --layout seats.yaml --opens-at 08:00 --closes-before 5m --amend',
       'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/trip-updates.pb',
       'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/rt --realtime-header x-api-key=env:FEED_KEY',
     ],
@@ -93,8 +94,7 @@ async function follow(path: string, values: FollowFlags, invocation: Invocation)
   const everyMs = parseDurationFlag(values.every);
   if (everyMs < EVERY_MS_MIN || everyMs > EVERY_MS_MAX)
     throw new UsageError(`--every ${values.every} is out of range`, 'give a duration from 1s to 12h');
-  const layout = layoutFor(values, invocation);
-  const options = followOptions(path, layout === undefined ? values : { ...values, layout });
+  const options = followOptions(path, values);
   const { realtime: location } = values;
   const headers = () => realtimeHeaders(values.realtimeHeader ?? [], location, invocation.terminal);
   headers(); // An invalid header ends the command before the first poll.
@@ -129,18 +129,17 @@ export function followOptions(
   values: Omit<FollowFlags, 'output'>,
 ): Omit<FollowOptions, 'client' | 'clock'> {
   const ahead = parseCount(values.days, '--days', 1, DAYS_MAX - 2);
-  const opensLater = hasOpeningTime(values);
-  // The window includes today. A date with an opening time is published a day early, so that its sale opens punctually.
-  const days = String(1 + ahead + (opensLater ? 1 : 0));
   const how = publishValues(values);
   return {
     source: (nowMs) => ({
-      ...sourceOptions(path, { ...values, from: 'today', days }, nowMs),
+      ...sourceOptions(path, { ...values, from: 'today', days: String(1 + ahead) }, nowMs),
       lines: values.line,
       railway: how.railway,
     }),
+    // The window includes today. A date with an opening time is published a day early, so that its sale opens punctually.
+    daysOf: ({ opensDays }) => 1 + ahead + (opensDays === ahead ? 1 : 0),
     values: how,
-    sale: saleRules(values, opensLater ? values.days : undefined),
+    sale: saleOptions(values, hasOpeningTime(values) ? values.days : undefined),
     amends: values.amend === true,
     settleMs: SETTLE_MS,
   };

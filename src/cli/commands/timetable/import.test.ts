@@ -7,6 +7,7 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { routeForEachTrain, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { each, runWith } from '../../testing/fakes.js';
 
+const LAYOUT = ['--layout', 'examples/layouts/one-class.yaml'];
 const FEED = {
   'agency.txt':
     'agency_id,agency_name,agency_url,agency_timezone\nA,Rail,https://rail.example,Asia/Shanghai\n',
@@ -46,7 +47,18 @@ describe('timetable import', () => {
   it('publishes a date of the feed as another date, as the caller given by --caller', async () => {
     const published: RunPlan[] = [];
     const ran = await runWith(
-      ['timetable', 'import', feed(), '--from', '2016-03-10', '--as', '+28d', '--caller', 'railway'],
+      [
+        'timetable',
+        'import',
+        feed(),
+        ...LAYOUT,
+        '--from',
+        '2016-03-10',
+        '--as',
+        '+28d',
+        '--caller',
+        'railway',
+      ],
       publishing(published),
     );
     expect(ran.code).toBe(EXIT.ok);
@@ -61,7 +73,7 @@ describe('timetable import', () => {
 
   it('warns when every date is in the past, but still publishes', async () => {
     const published: RunPlan[] = [];
-    const line = ['timetable', 'import', feed(), '--from', '2016-03-10'];
+    const line = ['timetable', 'import', feed(), ...LAYOUT, '--from', '2016-03-10'];
     const ran = await runWith(line, publishing(published));
     expect([ran.code, published.length]).toEqual([EXIT.ok, 2]);
     expect(ran.stderr).toContain('warning: 2016-03-10 is in the past: these runs cannot be bought');
@@ -75,7 +87,7 @@ describe('timetable import', () => {
 
   it('does not take the date of --as for the caller', async () => {
     const ran = await runWith(
-      ['timetable', 'import', feed(), '--from', '2016-03-10', '--as', '+28d'],
+      ['timetable', 'import', feed(), ...LAYOUT, '--from', '2016-03-10', '--as', '+28d'],
       publishing([]),
     );
     expect(ran.connectedWith?.caller).toBe('tester');
@@ -165,7 +177,18 @@ describe('timetable import', () => {
 
   it('exits 1 when runs are there with another plan, and lists them', async () => {
     const apis = publishing([]);
-    const args = ['timetable', 'import', feed(), '--from', '2016-03-10', '--as', '+28d', '-o', 'json'];
+    const args = [
+      'timetable',
+      'import',
+      feed(),
+      ...LAYOUT,
+      '--from',
+      '2016-03-10',
+      '--as',
+      '+28d',
+      '-o',
+      'json',
+    ];
     const ran = await runWith(args, {
       tickets: { ...apis.tickets, publish: () => Promise.reject(new RailkvError('RUN_EXISTS', 'another')) },
     });
@@ -184,7 +207,7 @@ describe('timetable import', () => {
         publish: () => Promise.reject(new RailkvError('INVALID_REQUEST', 'no seats')),
       },
     };
-    const args = ['timetable', 'import', feed(), '--from', '2016-03-10', '-o', 'json'];
+    const args = ['timetable', 'import', feed(), ...LAYOUT, '--from', '2016-03-10', '-o', 'json'];
     const ran = await runWith(args, refusing);
     expect(ran.code).toBe(EXIT.refused);
     expect(JSON.parse(ran.stdout)).toMatchObject({

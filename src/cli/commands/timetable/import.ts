@@ -8,14 +8,19 @@ import { checkFeedFares, type FareCoverage } from '../../../railway/fares/gtfs/f
 import { exceededDays } from '../../../railway/timetable/amend/cancellation-limit.js';
 import { NO_CHANGES, previewChanges, type RunChanges } from '../../../railway/timetable/amend/run-changes.js';
 import { recordUnamended } from '../../../railway/timetable/amend/unamended-record.js';
-import { publishedIds } from '../../../railway/timetable/match/match-feed.js';
 import { sharedSeatsOf } from '../../../railway/timetable/match/portions.js';
 import { type ExceededLimit, exceededLimits } from '../../../railway/timetable/publish/line-limits.js';
 import type { PublishValues } from '../../../railway/timetable/publish/publish-plan.js';
-import { saleSchedule } from '../../../railway/timetable/publish/sale-rules.js';
-import { readSource } from '../../../railway/timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
-import type { FindPublishedIds, TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
+import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
+import {
+  type ImportRequest,
+  type PreparedImport,
+  prepareImport,
+} from '../../../railway/timetable/sources/prepare-import.js';
+import type { StoredSource } from '../../../railway/timetable/sources/stored-sources.js';
+import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
+import { daysBetween } from '../../../rules/dates.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -24,6 +29,7 @@ import { addExamples, type Cli } from '../../cli.js';
 import { soldFareArguments, soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, type OptionsOf, parseCount } from '../../options.js';
+import type { Json } from '../../output/json.js';
 import { noProgress, startProgress } from '../../output/progress.js';
 import { amendRuns, type Consent, coversLimit } from './amend-runs.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
@@ -46,10 +52,11 @@ import {
   unpublishedAdvice,
 } from './import-report.js';
 import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
-import { publishOptions, publishValues, saleRules } from './publish-options.js';
+import { publishOptions, publishValues, saleOptions } from './publish-options.js';
 import { publishWithProgress } from './publish-with-progress.js';
-import { layoutFor } from './saved-layout.js';
+import { askToChangeSettings, renderChangedSettings } from './settings-consent.js';
 
+type ImportResult = Omit<Result, 'json'> & { readonly json: Readonly<Record<string, Json>> };
 type ImportFlags = OptionsOf<typeof addImport>;
 
 /** A feed that has been read. */
@@ -65,8 +72,11 @@ even if their ids, numbers or names change. A train that may or may not be a pub
 A published run that the feed has changed or dropped goes off sale, and the import exits with 1. --amend applies the changes,
 and keeps what staff have changed in other parts of the run. Platforms and headsigns follow the feed without --amend.
 If portions of a train have the same coaches, only one sells their common section, and the import lists the lost rides and exits with 1.
-GTFS has no seat data, so seats come from a layout file. The default is the one that railkv start --feed saved for this
-cluster, or else examples/layouts/china-high-speed.yaml, which also documents the format.
+GTFS has no seat data, so the first import of a feed needs --layout. examples/layouts/china-high-speed.yaml documents the format.
+The cluster stores the layout, the sale times, --railway, --line-by, --number-by, --mode, --encoding and --lines-per-group with the feed's
+source, and later imports inherit them (railkv timetable sources). An option that differs shows its effect, and asks first.
+Without --from and --days, the import covers today and every later date that the source has imported. It covers at least as many days as
+the last import from today, or 14 if it knows neither.
 Each of up to 64 lines gets its own Raft group. More lines share groups, which makes their sales faster. Existing groups stay as they are.
 If the feed has a route for each train, group the trains with --line-by train:N.
 The import does not store fares. To charge the feed's own fares, pass the feed to railkv services --fares.`;
@@ -78,12 +88,15 @@ export function addImport(timetable: Command, cli: Cli) {
       'Publish the trains of a GTFS feed: registers its lines and stations, then puts each run on sale.',
     )
     .argument('<path>', 'folder or .zip of the feed')
-    .requiredOption('--from <date>', 'first service date in the feed: 2016-03-10, today, +1d')
-    .option('--days <n>', 'number of service dates to import', '1');
+    .option('--from <date>', 'first service date in the feed: 2016-03-10, today, +1d (default: today)')
+    .option(
+      '--days <n>',
+      "number of service dates to import (default: 1 with --from, and otherwise the source's dates)",
+    );
   const own = publishOptions(soldFareOptions(feedOptions(shiftOption(dated))))
     .option(
       '--opens-days <n>',
-      'open each sale this many days before the departure (default: when it is published)',
+      'open each sale this many days before the departure (default, or none: when it is published)',
     )
     .option(
       '--amend',
@@ -95,7 +108,7 @@ export function addImport(timetable: Command, cli: Cli) {
     )
     .option(
       '--yes',
-      "with --amend, do not ask, unless over 5 % of a day's runs would be cancelled or lose orders",
+      "do not ask before changing stored settings, or with --amend, unless over 5 % of a day's runs would be cancelled or lose orders",
     )
     .option(
       '--confirm-cancel <n>',
@@ -109,10 +122,10 @@ export function addImport(timetable: Command, cli: Cli) {
   addExamples(
     command,
     [
-      'railkv timetable import gtfs.zip --from 2016-03-10 --as +28d',
-      'railkv timetable import feed/ --from 2016-03-10 --days 14 --as tomorrow --line jinghu',
-      'railkv timetable import feed/ --from 2016-03-10 --dry-run',
-      'railkv timetable import gtfs.zip --from today --days 16 --amend',
+      'railkv timetable import gtfs.zip --dry-run',
+      'railkv timetable import gtfs.zip --days 16 --layout seats.yaml',
+      'railkv timetable import gtfs.zip --amend',
+      'railkv timetable import feed/ --from 2016-03-10 --days 14 --as tomorrow --line jinghu --layout seats.yaml',
     ],
     NOTES,
   );
@@ -123,26 +136,53 @@ export function addImport(timetable: Command, cli: Cli) {
 }
 
 async function importFeed(path: string, values: ImportFlags, invocation: Invocation): Promise<Result> {
-  const { terminal, json } = invocation;
-  const flags = publishValues(values);
-  const rules = saleRules(values, values.opensDays);
   const consent = consentOf(values);
-  const source = sourceOptions(path, { ...values, layout: layoutFor(values, invocation) }, terminal.now());
-  const published = publishedIdsFor(values, flags, invocation);
-  const plan = await readSource({ ...source, lines: values.line, railway: flags.railway, published });
-  const sold = { faresEncoding: values.encoding, ...values };
+  const request = requestOf(path, values, invocation.terminal.now());
+  const { prepared, hasCluster } = await prepare(request, values, invocation);
+  const { plan, settings, warnings, differences } = prepared;
+  const sold = { faresEncoding: settings.encoding, ...values };
   const feed = { path, plan, sold, fares: await checkFeedFares(path, plan, sold) };
-  const { saleOf, warnings } = await saleSchedule(
-    rules,
-    plan,
-    source.encoding,
-    published && (() => published(plan)),
-  );
   for (const warning of warnings) invocation.note(`warning: ${warning}\n`);
-  const how = { ...flags, saleOf, decisions: decisionsOf(values.match ?? [], plan) };
-  if (values.dryRun === true && consent !== undefined && plan.runCount > 0)
+  if (differences.length > 0) invocation.note(renderChangedSettings(differences));
+  const how = { ...prepared.values, decisions: decisionsOf(values.match ?? [], plan) };
+  const done = await importPlan(
+    feed,
+    how,
+    { ...values, consent, hasCluster, asks: differences.length > 0 && values.yes !== true },
+    invocation,
+  );
+  const isFaulty = prepared.hasUnmatchedNames && done.exitCode === EXIT.ok;
+  return {
+    ...done,
+    json: {
+      ...done.json,
+      warnings: [...warnings],
+      changedSettings: differences.map((each) => ({ ...each })),
+    },
+    ...(isFaulty && { exitCode: EXIT.refused }),
+  };
+}
+
+interface Mode {
+  readonly dryRun?: true;
+  readonly consent: Consent | undefined;
+  readonly hasCluster: boolean;
+  /** Whether the import changes stored settings, and has no consent yet. */
+  readonly asks: boolean;
+}
+
+async function importPlan(
+  feed: Feed,
+  how: PublishValues,
+  mode: Mode,
+  invocation: Invocation,
+): Promise<ImportResult> {
+  const { terminal, json } = invocation;
+  const { plan } = feed;
+  const { consent } = mode;
+  if (mode.dryRun === true && consent !== undefined && plan.runCount > 0)
     return await dryRunAmend(feed, how, consent, invocation);
-  if (values.dryRun === true) return await dryRun(feed, how, namesCluster(values), invocation);
+  if (mode.dryRun === true) return await dryRun(feed, how, mode.hasCluster, invocation);
   invocation.note(renderFeed(feed));
   if (plan.runCount === 0)
     return {
@@ -151,6 +191,7 @@ async function importFeed(path: string, values: ImportFlags, invocation: Invocat
       json: { ...tallyJson(newTally()), allInThePast: false, feed: feedJson(feed) },
       exitCode: EXIT.usage,
     };
+  if (mode.asks) await askToChangeSettings(await compareOnly(plan, how, invocation), invocation);
   const client = await invocation.client();
   const progress = json ? noProgress : startProgress(terminal, 'runs', plan.runCount);
   const tally = await publishWithProgress(plan, how, { client, terminal, progress });
@@ -163,24 +204,46 @@ async function importFeed(path: string, values: ImportFlags, invocation: Invocat
   return amendResult(feed, tally, past, await amendRuns(tally, consent, invocation));
 }
 
-const namesCluster = ({ cluster, config }: ImportFlags): boolean => (cluster ?? config) !== undefined;
+/** The number of dates of an import without dates, if its source does not decide that. */
+const DEFAULT_DAYS = 14;
 
-/** A dry run without --amend works without a cluster, and then uses the feed's own ids. */
-function publishedIdsFor(
-  values: ImportFlags,
-  flags: PublishValues,
-  invocation: Invocation,
-): FindPublishedIds | undefined {
-  const find = publishedIds(() => invocation.client(), flags);
-  if (values.dryRun !== true || values.amend === true) return find;
-  if (!namesCluster(values)) return undefined;
-  return (plan) =>
-    find(plan).catch((error: unknown) => {
-      // `checkAgainstCluster` warns of a cluster that does not respond.
-      if (error instanceof RailkvError) return { lines: new Map(), stations: new Map() };
-      throw error;
-    });
+/** @throws UsageError if an option is invalid */
+function requestOf(path: string, values: ImportFlags, nowMs: number): ImportRequest {
+  const { from = 'today', days = values.from === undefined ? String(DEFAULT_DAYS) : '1' } = values;
+  if (values.as !== undefined && values.from === undefined)
+    throw new UsageError('--as needs the date of the feed that it shifts', 'add --from DATE');
+  const daysOfSource = (stored: StoredSource | undefined): number => {
+    const imported = stored ? 1 + daysBetween(dateIn(stored.timezone, nowMs), stored.lastDate) : 0;
+    return Math.min(DAYS_MAX, Math.max(imported, stored?.days ?? 0) || DEFAULT_DAYS);
+  };
+  return {
+    source: { ...sourceOptions(path, { ...values, from, days }, nowMs), lines: values.line },
+    values: publishValues(values),
+    sale: saleOptions(values, values.opensDays),
+    daysOf: (values.from ?? values.days) === undefined ? (_, stored) => daysOfSource(stored) : undefined,
+    storesDays: from === 'today' && values.days !== undefined,
+  };
 }
+
+/** A dry run without --amend works without a cluster, and then uses the feed's own ids and no stored settings. */
+async function prepare(
+  request: ImportRequest,
+  { dryRun: isDryRun, amend, cluster, config }: ImportFlags,
+  invocation: Invocation,
+): Promise<{ prepared: PreparedImport; hasCluster: boolean }> {
+  const needsCluster = isDryRun !== true || amend === true;
+  try {
+    if (needsCluster || (cluster ?? config) !== undefined)
+      return { prepared: await prepareImport(await invocation.client(), request), hasCluster: true };
+  } catch (error) {
+    if (needsCluster || !(error instanceof RailkvError)) throw error;
+    invocation.note(notChecked(error));
+  }
+  return { prepared: await prepareImport(undefined, request), hasCluster: false };
+}
+
+const notChecked = ({ message }: RailkvError): string =>
+  `warning: the feed was not checked against the cluster: ${message}\n`;
 
 /** @throws UsageError if a value of --match names no train of the feed */
 function decisionsOf(values: readonly string[], plan: TimetablePlan): Map<string, string | undefined> {
@@ -211,7 +274,7 @@ function consentOf({ amend, yes, confirmCancel }: ImportFlags): Consent | undefi
   return amend && { yes: yes === true, irreversibleCount };
 }
 
-function amendResult(feed: Feed, tally: Tally, past: boolean, changes: RunChanges): Result {
+function amendResult(feed: Feed, tally: Tally, past: boolean, changes: RunChanges): ImportResult {
   // Count the runs that a concurrent import published with a different plan. They were not compared with the feed, so not
   // amended.
   const notCompared = tally.otherPlan.length - tally.differing.length;
@@ -239,7 +302,7 @@ async function dryRunAmend(
   how: PublishValues,
   consent: Consent,
   invocation: Invocation,
-): Promise<Result> {
+): Promise<ImportResult> {
   const client = await invocation.client();
   const tally = await compareOnly(feed.plan, how, invocation);
   const found = await previewChanges(client, tally, invocation.terminal.now());
@@ -291,7 +354,7 @@ async function dryRun(
   how: PublishValues,
   withCluster: boolean,
   invocation: Invocation,
-): Promise<Result> {
+): Promise<ImportResult> {
   const { plan } = feed;
   const inCluster = withCluster ? await checkAgainstCluster(plan, how, invocation) : undefined;
   const tally = inCluster?.tally ?? { ...newTally(), shared: sharedSeatsOf(plan) };
@@ -353,7 +416,7 @@ async function checkAgainstCluster(
     return { limits, tally };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
-    invocation.note(`warning: the feed was not checked against the cluster: ${error.message}\n`);
+    invocation.note(notChecked(error));
     return undefined;
   }
 }
@@ -381,7 +444,7 @@ const pastDatesWarning = ({ dates }: TimetablePlan) => ({
   next: 'to publish them on future dates, repeat the import with --as tomorrow',
 });
 
-function result(feed: Feed, tally: Tally, past: boolean): Result {
+function result(feed: Feed, tally: Tally, past: boolean): ImportResult {
   const left = unpublishedAdvice(tally);
   const warning = past ? pastDatesWarning(feed.plan) : undefined;
   const next = [left.next, warning?.next].filter(Boolean).join('\n');

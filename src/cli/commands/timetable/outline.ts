@@ -2,18 +2,14 @@
 
 import { formatFinding } from '../../../railway/timetable/finding.js';
 import { groupBy } from '../../../railway/timetable/group-by.js';
-import { exampleLayout } from '../../../railway/timetable/layout/layout-file.js';
+import { layoutAdvice } from '../../../railway/timetable/layout/layout-file.js';
 import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
 import { plural } from '../../../text/format.js';
-import { shellWord } from '../../../text/shell-word.js';
 import type { Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 
 const FINDINGS_SHOWN = 10;
 const CITIES_SHOWN = 20;
-
-const layoutAdvice = (): string =>
-  `define the seats of these trains with --layout FILE. To begin with a file that fits every train, run cp ${shellWord(exampleLayout('one-class.yaml'))} seats.yaml, enter your coaches there, and pass --layout seats.yaml`;
 
 export function renderOutline(plan: TimetablePlan): string {
   const first = plan.dates[0];

@@ -2,9 +2,9 @@
 
 import type { Command } from '@commander-js/extra-typings';
 import type { PublishValues } from '../../../railway/timetable/publish/publish-plan.js';
-import type { SaleRules } from '../../../railway/timetable/publish/sale-rules.js';
 import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
 import { gtfsTime } from '../../../railway/timetable/service-day.js';
+import type { GivenSale } from '../../../railway/timetable/sources/prepare-import.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';
 import { type OptionsOf, optionGroup, parseCount } from '../../options.js';
@@ -14,7 +14,7 @@ type PublishFlags = OptionsOf<typeof publishOptions> & OptionsOf<typeof feedOpti
 
 export const publishOptions = optionGroup((command: Command) =>
   command
-    .option('--line <line...>', 'only these lines')
+    .option('--line <line...>', 'only these lines, in this import')
     .option(
       '--railway <key>',
       'prefix for line and station ids, which keeps this railway apart from others in the cluster',
@@ -70,25 +70,23 @@ export const hasOpeningTime = ({ opensAt, opensTable }: PublishFlags): boolean =
 const CLOSES_BEFORE_S_MAX = 14 * 86_400;
 
 /**
- * @param daysAhead The value of --opens-days. If it is undefined, a sale opens when the run is published.
+ * @param daysAhead The value of --opens-days.
  * @throws UsageError if an option is invalid
  */
-export function saleRules(flags: PublishFlags, daysAhead: string | undefined): SaleRules {
-  const { opensAt = '00:00', opensTable: table, closesBefore = '0' } = flags;
-  const closesBeforeS = Math.ceil(parseDurationFlag(closesBefore) / 1_000);
-  if (closesBeforeS > CLOSES_BEFORE_S_MAX)
+export function saleOptions(
+  { opensAt, opensTable, closesBefore }: PublishFlags,
+  daysAhead: string | undefined,
+): GivenSale {
+  const closesBeforeS =
+    closesBefore === undefined ? undefined : Math.ceil(parseDurationFlag(closesBefore) / 1_000);
+  if ((closesBeforeS ?? 0) > CLOSES_BEFORE_S_MAX)
     throw new UsageError(`--closes-before ${closesBefore} is too long`, 'give at most 14d');
-  if (daysAhead !== undefined) {
-    const timeS = gtfsTime(parseTime(opensAt)) ?? 0;
-    return {
-      closesBeforeS,
-      opens: { daysAhead: parseCount(daysAhead, '--opens-days', 0, DAYS_MAX), timeS, table },
-    };
-  }
-  if (hasOpeningTime(flags))
-    throw new UsageError(
-      'an opening time is given, but not the day on which a sale opens',
-      'add --opens-days N, to open each sale N days before the departure',
-    );
-  return { closesBeforeS };
+  return {
+    closesBeforeS,
+    opensTable,
+    opensAtS: opensAt === undefined ? undefined : gtfsTime(parseTime(opensAt)),
+    ...(daysAhead !== undefined && {
+      opensDays: daysAhead === 'none' ? null : parseCount(daysAhead, '--opens-days', 0, DAYS_MAX),
+    }),
+  };
 }

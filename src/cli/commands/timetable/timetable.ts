@@ -6,6 +6,7 @@ import { addImport } from './import.js';
 import { addList } from './list.js';
 import { addRelease } from './release.js';
 import { addShow } from './show.js';
+import { addSources } from './sources.js';
 
 export function addTimetable(parent: Command, cli: Cli): void {
   const timetable = parent
@@ -13,6 +14,7 @@ export function addTimetable(parent: Command, cli: Cli): void {
     .description('Publish or follow a timetable (GTFS), list lines and trains, show one train.');
   addImport(timetable, cli);
   addFollow(timetable, cli);
+  addSources(timetable, cli);
   addRelease(timetable, cli);
   addList(timetable, cli);
   addShow(timetable, cli);

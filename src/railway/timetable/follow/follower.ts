@@ -1,6 +1,6 @@
 /**
  * Keeps a rolling window of dates on sale, by importing a feed again and again. The object that does this is called a follower,
- * which is unrelated to the Raft role. Each round is an ordinary idempotent import and nothing is persisted between rounds, so a
+ * which is unrelated to the Raft role. Each round is an ordinary idempotent import that keeps its state in the cluster, so a
  * follower can be restarted at any time, and several can run concurrently.
  */
 
@@ -16,12 +16,11 @@ import {
   type RunChanges,
 } from '../amend/run-changes.js';
 import { recordUnamended } from '../amend/unamended-record.js';
-import { publishedIds } from '../match/match-feed.js';
-import { type PublishValues, publishPlan } from '../publish/publish-plan.js';
+import { publishPlan } from '../publish/publish-plan.js';
 import { describeRunKey } from '../publish/published-runs.js';
-import { type SaleRules, saleSchedule } from '../publish/sale-rules.js';
-import { readSource, type SourceOptions } from '../publish/source.js';
+import type { SourceOptions } from '../publish/source.js';
 import type { Tally } from '../publish/tally.js';
+import { type ImportRequest, type PreparedImport, prepareImport } from '../sources/prepare-import.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { feedStamp } from './feed-stamp.js';
 import { isHeldByRestore, RELEASE_ADVICE } from './restore-hold.js';
@@ -29,13 +28,11 @@ import { isHeldByRestore, RELEASE_ADVICE } from './restore-hold.js';
 /** The delay after a failed round. It doubles with each further failure, up to the normal interval. */
 const RETRY_AFTER_MS = 10_000;
 
-export interface FollowOptions {
+export interface FollowOptions extends Pick<ImportRequest, 'values' | 'sale' | 'fallback' | 'daysOf'> {
   /** Returns a client. It is called in each round, so it may connect once the cluster is reachable. The caller closes the client. */
   readonly client: () => Promise<RailkvClient>;
   /** Returns the feed and the dates to import at a given time. */
   readonly source: (nowMs: number) => SourceOptions;
-  readonly values: PublishValues;
-  readonly sale?: SaleRules;
   /** Whether to make the changes that cancel a run, end an order or take a seat too. Otherwise their runs stay off sale. */
   readonly amends?: boolean;
   /**
@@ -106,19 +103,17 @@ export class TimetableFollower {
 
   /** Imports the window once. @throws UsageError, CommandFailed or RailkvError if the feed or the cluster is not usable */
   async round(): Promise<Round> {
-    const { values, sale = {}, amends = false, clock } = this.#options;
+    const { amends = false, clock } = this.#options;
     const seenBefore = this.#firstSeenMs;
     this.#firstSeenMs = new Map(); // If this round fails, the waiting time of every change starts again.
-    const source = this.#options.source(clock.nowMs());
-    const published = publishedIds(this.#options.client, values);
-    const plan = await this.#readSettled({ ...source, published });
-    const { saleOf, warnings } = await saleSchedule(sale, plan, source.encoding, () => published(plan));
     const client = await this.#options.client();
-    const tally = await publishPlan(
-      plan,
-      { ...values, saleOf },
-      { client, nowMs: () => clock.nowMs(), wait: (ms) => clock.wait(ms), onProgress: () => undefined },
-    );
+    const { plan, values, warnings } = await this.#readSettled(client);
+    const tally = await publishPlan(plan, values, {
+      client,
+      nowMs: () => clock.nowMs(),
+      wait: (ms) => clock.wait(ms),
+      onProgress: () => undefined,
+    });
     if (tally.left > 0)
       throw new CommandFailed(
         'UNREACHABLE',
@@ -132,16 +127,17 @@ export class TimetableFollower {
     return { plan, tally, warnings: isHeld ? [...warnings, held] : warnings, amending };
   }
 
-  async #readSettled(source: SourceOptions): Promise<TimetablePlan> {
+  async #readSettled(client: RailkvClient): Promise<PreparedImport> {
     const { settleMs = 0, clock } = this.#options;
+    const source = this.#options.source(clock.nowMs());
     const before = await feedStamp(source.path);
     if (settleMs > 0 && before !== '') await clock.wait(settleMs);
-    const plan = await readSource(source);
+    const prepared = await prepareImport(client, { ...this.#options, source, keepsStored: true });
     if ((await feedStamp(source.path)) !== before)
       throw new CommandFailed('FEED_CHANGING', `${source.path} is being written, so it was not imported`, {
         next: 'to replace a feed in one step, write it under another name and rename it',
       });
-    return plan;
+    return prepared;
   }
 
   async #amend(

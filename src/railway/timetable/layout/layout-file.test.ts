@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../text/file-error.js';
 import { readSource } from '../publish/source.js';
 import { writeFeed } from '../testing/feeds.js';
-import { defaultLayouts, parseLayouts } from './layout-file.js';
+import { parseLayouts, readLayouts, sampleLayout } from './layout-file.js';
 import type { SeatLayout } from './seat-layouts.js';
 import { trainPattern } from './train-pattern.js';
 
@@ -32,7 +32,7 @@ function seatsByClass(coaches: SeatLayout['coaches']): Record<string, number> {
 
 describe('the default layouts', () => {
   it('seat long-distance trains of three digits in sixteen coaches, other trains in eight', () => {
-    const layouts = defaultLayouts();
+    const layouts = readLayouts(sampleLayout());
     const coaches = (train: string) => layouts.layoutOf(asked(train))?.coaches.length;
     expect(['G1', 'G101', 'G999', 'G1/G4'].map(coaches)).toEqual([16, 16, 16, 16]);
     expect(['G1001', 'D701', 'C3001/C3004', 'D1'].map(coaches)).toEqual([8, 8, 8, 8]);
@@ -40,7 +40,7 @@ describe('the default layouts', () => {
   });
 
   it('have the seats the file says they have', () => {
-    const layouts = [...defaultLayouts().layouts.values()];
+    const layouts = [...readLayouts(sampleLayout()).layouts.values()];
     expect(layouts.map((layout) => seatsByClass(layout.coaches))).toEqual([
       { business: 24, first: 112, second: 1045 },
       { business: 24, first: 56, second: 475 },
@@ -187,13 +187,13 @@ describe('a layout file as railways write it', () => {
     expect(['101', '007', '1E3', '7', '1000'].map(classOf)).toEqual(['2', '2', '2', undefined, undefined]);
   });
 
-  it('causes a warning for a rule that applies to no train', async () => {
-    const rules = '[{ lines: [Northern], layout: one }, { trains: [ICE*], layout: one }, { layout: one }]';
+  it('causes a warning for a rule that applies to no train of the dates', async () => {
+    const rules = '[{ lines: [north], layout: one }, { trains: [ICE*], layout: one }, { layout: one }]';
     const path = writeFeed({ 'seats.yaml': file(COACH, rules) });
     const layout = join(path, 'seats.yaml');
     const { findings } = await readSource({ path, layout, from: '2026-12-01', days: 1, nowMs: 0 });
     expect(findings).toMatchObject([
-      { file: layout, message: expect.stringContaining('rule 1 (lines: Northern)') },
+      { file: layout, message: expect.stringContaining('rule 1 (lines: north)') },
     ]);
   });
 });

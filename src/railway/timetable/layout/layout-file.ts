@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FileError } from '../../../text/file-error.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 import { layoutFile, type SeatLayouts, seatLayouts, TEXT_KEYS } from './seat-layouts.js';
@@ -26,12 +27,13 @@ export function readLayouts(path: string, encoding?: string): SeatLayouts {
  * @throws FileError if the text is invalid
  */
 export const parseLayouts = (text: string, path: string): SeatLayouts =>
-  seatLayouts(parseYaml(text, path, layoutFile, TEXT_KEYS));
+  seatLayouts(parseYaml(text, path, layoutFile, TEXT_KEYS), { file: path });
 
-/** Returns the layouts that apply without --layout, which are those of China's high-speed trains. */
-export function defaultLayouts(): SeatLayouts {
-  return readLayouts(exampleLayout('china-high-speed.yaml'));
-}
+/** The layout file of the sample timetable, which fits the numbers of China's high-speed trains. */
+export const sampleLayout = (): string => exampleLayout('china-high-speed.yaml');
+
+export const layoutAdvice = (): string =>
+  `define the seats of these trains with --layout FILE. To begin with a file that fits every train, run cp ${shellWord(exampleLayout('one-class.yaml'))} seats.yaml, enter your coaches there, and pass --layout seats.yaml`;
 
 /** Returns the path of a layout file of the package. It finds the package by walking up to package.json, because the source and the compiled file are at different depths. */
 export function exampleLayout(name: string): string {

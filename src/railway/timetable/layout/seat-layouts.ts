@@ -6,7 +6,15 @@
 import { z } from 'zod';
 import type { Coach } from '../../../client/index.js';
 import { CLASSES_MAX, RUN_SEATS_MAX } from '../../../rules/trains/run-limits.js';
-import { trainPattern } from './train-pattern.js';
+import {
+  CONDITIONS,
+  type FeedNames,
+  type LayoutCheck,
+  type LayoutHistory,
+  namesOfTrain,
+  resolveRules,
+  testOf,
+} from './rule-names.js';
 
 export interface LayoutQuery {
   /** The line's id in the feed. */
@@ -21,11 +29,18 @@ export interface LayoutQuery {
 }
 
 export interface SeatLayouts {
+  /** The content of the file. Undefined for `ANY_LAYOUT`. */
+  readonly definition: LayoutDefinition | undefined;
+  readonly history: LayoutHistory;
+  /** The result of `inFeed`, or an empty one. */
+  readonly check: LayoutCheck;
+  /** Returns the layouts with the names of their rules looked up in a feed. Until then, a name must match exactly. */
+  inFeed(names: FeedNames): SeatLayouts;
   /** The layouts by name, in file order. */
   readonly layouts: ReadonlyMap<string, SeatLayout>;
   /** Whether any rule names a line or a route. */
   readonly namesLines: boolean;
-  /** Returns the layout of the first matching rule, or undefined if no rule matches. */
+  /** Returns the layout of the first matching rule, or undefined if none matches, or an earlier one may be meant. */
   layoutOf(train: LayoutQuery): SeatLayout | undefined;
   /** Describes each rule with a condition that `layoutOf` has not applied to any train so far. */
   unusedRules(): string[];
@@ -35,6 +50,10 @@ const NO_SEATS: SeatLayout = { name: '', coaches: [] };
 
 /** Fits every train, and has no seats. It is for reading a feed whose trains are only matched, and not published. */
 export const ANY_LAYOUT: SeatLayouts = {
+  definition: undefined,
+  history: {},
+  check: { unmatched: [], names: {} },
+  inFeed: () => ANY_LAYOUT,
   layouts: new Map(),
   namesLines: false,
   layoutOf: () => NO_SEATS,
@@ -151,11 +170,31 @@ export const layoutFile = z
     }
   });
 
-export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
+/** A layout file as a source stores it, with each range of coaches written out. */
+export const layoutDefinition = z.object({
+  layouts: z.record(
+    z.string(),
+    z.object({ coaches: z.array(z.object({ ...coach.shape, coach: z.array(z.number()) })) }),
+  ),
+  rules: z.array(rule),
+});
+export type LayoutDefinition = z.output<typeof layoutDefinition>;
+
+export function seatLayouts(
+  file: LayoutDefinition,
+  history: LayoutHistory = {},
+  feed?: FeedNames,
+): SeatLayouts {
   const layouts = new Map(
     Object.entries(file.layouts).map(([name, value]) => [name, seatLayout(name, value)]),
   );
-  const rules = file.rules.map((value) => ({ ...value, patterns: value.trains?.map(trainPattern) }));
+  const { rules } = file;
+  const { tests, ...check } = feed
+    ? resolveRules(rules, feed, history)
+    : {
+        ...ANY_LAYOUT.check,
+        tests: rules.map((value) => CONDITIONS.flatMap((key) => (value[key] ? testOf(key, value[key]) : []))),
+      };
   const unused = new Set(rules.filter((value) => conditionsOf(value) !== ''));
   const layoutOf = ({
     line,
@@ -165,30 +204,43 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
     stations = [],
   }: LayoutQuery): SeatLayout | undefined => {
     // A route that is a line has the ids of that line.
-    const routeIds = route === line ? lineIds : [route];
-    const fits = rules.find(
-      (value) =>
-        (value.lines?.some((id) => lineIds.includes(id)) ?? true) &&
-        (value.routes?.some((id) => routeIds.includes(id)) ?? true) &&
-        (value.stations?.some((station) => stations.includes(station)) ?? true) &&
-        (value.patterns?.some((matches) => matches(train)) ?? true),
+    const names = {
+      lines: lineIds,
+      routes: route === line ? lineIds : [route],
+      stations,
+      trains: namesOfTrain(train),
+    };
+    const at = tests.findIndex((all) => all.every(({ key, fits }) => fits(names[key])));
+    const fitting = rules[at];
+    if (fitting === undefined) return undefined;
+    unused.delete(fitting);
+    const isInDoubt = tests.some(
+      (all, earlier) =>
+        earlier < at &&
+        rules[earlier]?.layout !== fitting.layout &&
+        all.every(({ key, fits, mayFit }) => mayFit?.(names[key]) || fits(names[key])),
     );
-    if (fits === undefined) return undefined;
-    unused.delete(fits);
-    return layouts.get(fits.layout);
+    return isInDoubt ? undefined : layouts.get(fitting.layout);
   };
   const unusedRules = (): string[] =>
     [...unused].map(
       (value) =>
-        `rule ${rules.indexOf(value) + 1} (${conditionsOf(value)}) applies to no train of these dates: use ids for lines and routes, and put the rule before more general ones`,
+        `rule ${rules.indexOf(value) + 1} (${conditionsOf(value)}) applies to no train of these dates: if it should, put it before more general rules`,
     );
-  return { layouts, namesLines: rules.some(({ lines, routes }) => lines ?? routes), layoutOf, unusedRules };
+  return {
+    definition: file,
+    history,
+    check,
+    inFeed: (names) => seatLayouts(file, history, names),
+    layouts,
+    namesLines: rules.some(({ lines, routes }) => lines ?? routes),
+    layoutOf,
+    unusedRules,
+  };
 }
 
 const conditionsOf = (value: z.output<typeof rule>): string =>
-  (['trains', 'lines', 'routes', 'stations'] as const)
-    .flatMap((key) => (value[key] ? `${key}: ${value[key].join(', ')}` : []))
-    .join('; ');
+  CONDITIONS.flatMap((key) => (value[key] ? `${key}: ${value[key].join(', ')}` : [])).join('; ');
 
 function seatLayout(name: string, value: z.output<typeof layout>): SeatLayout {
   const coaches = value.coaches

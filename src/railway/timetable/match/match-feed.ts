@@ -51,10 +51,14 @@ export interface MatchOptions extends Partial<Pick<DateOptions, 'isWhole'>> {
   readonly railway?: string | undefined;
   /** True if the user confirmed that the feed's lines and stations are the cluster's existing ones under new names (--renamed). */
   readonly isRenamed?: boolean;
+  /** The selected lines that the feed's source has had. The source's runs on one that the feed has dropped count as missing. */
+  readonly formerLines?: readonly string[] | undefined;
 }
 
+export const SUPPLEMENT = 'supplement';
+
 export const sourceOf = ({ source, isWhole = true }: MatchOptions): string =>
-  source ?? (isWhole ? 'timetable' : 'supplement');
+  source ?? (isWhole ? 'timetable' : SUPPLEMENT);
 
 export interface MatchedRun {
   /** The run with its published key and station codes. */
@@ -185,7 +189,7 @@ async function matchPlan(
  * @param client is called only if the function is
  */
 export const publishedIds =
-  (client: () => Promise<{ readonly tickets: Tickets }>, options: MatchOptions): FindPublishedIds =>
+  (client: () => Promise<{ readonly tickets: Tickets }>, options: PlanOptions): FindPublishedIds =>
   async (plan) => {
     const cluster = new Published((await client()).tickets);
     const { stations, lines, known } = await matchCatalogue(cluster, plan.withAllLines(), options);
@@ -203,10 +207,34 @@ export const publishedIds =
     };
   };
 
+/**
+ * Returns the published lines that are certainly the plan's. An id is not enough, because another railway may use it, so a line must
+ * also have half of its stations in common with the feed's.
+ */
+export async function servedLines(
+  tickets: Tickets,
+  plan: TimetablePlan,
+  options: MatchOptions,
+): Promise<ReadonlySet<string>> {
+  const { stations, lines, known } = await matchCatalogue(new Published(tickets), plan.withAllLines(), {
+    ...options,
+    isLookUp: true,
+  });
+  const planned = new Map(plan.lines.map(({ line, stations: at }) => [line, at]));
+  const isServed = (line: string, feedLine: string): boolean => {
+    const at = planned.get(feedLine) ?? [];
+    const shared = at.filter(({ code }) => stations.publishedOf(code)?.lines.includes(line)).length;
+    return shared > 1 && 2 * shared >= Math.min(at.length, known.get(line)?.stations ?? at.length);
+  };
+  return new Set(
+    [...lines.owners].flatMap(([line, owners]) => (owners.some((each) => isServed(line, each)) ? line : [])),
+  );
+}
+
 async function matchCatalogue(
   cluster: Published,
   plan: TimetablePlan,
-  { railway, isRenamed = false, isLookUp = false }: PlanOptions,
+  { railway, isRenamed = false, isLookUp = false, formerLines = [] }: PlanOptions,
 ): Promise<{
   known: ReadonlyMap<string, Line>;
   stations: StationMatcher;
@@ -216,7 +244,7 @@ async function matchCatalogue(
   const known = await cluster.lines();
   const prefix = publishedId(railway)('');
   const stations = new StationMatcher(plan, cluster, { prefix, isRenamed });
-  const ids = [...plan.lines.map(({ line }) => line), ...plan.idleLines];
+  const ids = [...plan.lines.map(({ line }) => line), ...plan.idleLines, ...formerLines];
   const calling = known.size === 0 ? [] : [...(await stations.lookUp())];
   const related = [
     ...new Set([...ids, ...(isRenamed && calling.length === 0 ? known.keys() : calling)]),
@@ -228,7 +256,9 @@ async function matchCatalogue(
   const elsewhen = isUnchanged ? [] : await cluster.runs(related.filter((line) => !busy.has(line)));
   const witnesses = findWitnesses(plan, [...comparableRuns(elsewhen, dates), ...present]);
   await stations.match(witnesses.all, known);
-  const lines = await matchLines(plan, known, stations, witnesses);
+  const matched = await matchLines(plan, known, stations, witnesses);
+  const dropped = formerLines.filter((line) => known.has(line)).map((line): [string, string[]] => [line, []]);
+  const lines = { ...matched, owners: new Map([...dropped, ...matched.owners]) };
   if (isLookUp) return { known, stations, lines, present };
   const conflicts = { stations: known.size === 0 ? [] : await stations.conflicts(), lines: lines.conflicts };
   if (!isRenamed) refuseOtherRailway(stations, known, conflicts);
@@ -268,11 +298,16 @@ class Rewriting {
     isWhole: boolean,
     source: string,
   ): MatchedFeed {
-    const own = [...this.lines.owners].filter(([, owners]) =>
-      owners.some((line) => this.#selected.has(line)),
+    const own = [...this.lines.owners].filter(
+      ([, owners]) => owners.length === 0 || owners.some((line) => this.#selected.has(line)),
     );
     const ownIds = new Set(own.map(([line]) => line));
-    const published = present.filter(({ run }) => ownIds.has(run.line));
+    // A line that the feed has dropped has no owner, and its other runs are no concern of this source.
+    const published = present.filter(
+      (each) =>
+        ownIds.has(each.run.line) &&
+        (each.source === source || this.lines.owners.get(each.run.line)?.length !== 0),
+    );
     const runs = (): IterableIterator<MatchedRun> => this.#runs();
     const trips = (): IterableIterator<{ trip: PlannedTrip }> => this.#trips();
     const lacking = isWhole

@@ -1,14 +1,17 @@
 /** Publishes the plan of a GTFS feed, after matching it with the cluster and checking the cluster's limits. */
 
+import type { RunKey } from '../../../client/index.js';
 import { type MatchedFeed, type MatchOptions, matchFeed, sourceOf } from '../match/match-feed.js';
 import { separatePortions } from '../match/portions.js';
 import { Published } from '../match/published.js';
+import { refuseSecondKey, refuseSecondSource } from '../match/second-copy.js';
 import type { TimetablePlan } from '../timetable-plan.js';
+import { type InheritedSale, withLatestRuns } from './latest-runs.js';
 import { type ExceededLimit, exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';
 import { type PublishOptions, publishTimetable } from './publish.js';
 import { describeRunKey } from './published-runs.js';
 import { lacksMost } from './reconciliation.js';
-import type { Tally } from './tally.js';
+import { countRefused, type Tally } from './tally.js';
 
 export interface PublishValues
   extends LimitOptions,
@@ -16,6 +19,10 @@ export interface PublishValues
     Pick<PublishOptions, 'saleOf' | 'isDryRun' | 'adopts'> {
   /** False if the feed only adds trains, so that other trains on sale are not reported as cancelled. */
   readonly isWhole: boolean;
+  /** Present if the feed has no layout, so that its runs take their coaches from the published ones. */
+  readonly fromLatestRuns?: InheritedSale | undefined;
+  /** It is called once the feed has passed every check, but not in a dry run. */
+  readonly beforePublishing?: (feed: MatchedFeed) => Promise<void>;
   /** Receives the limits that the plan exceeds. By default, they end the import. */
   readonly checkLimits?: (exceeded: readonly ExceededLimit[]) => void;
 }
@@ -31,6 +38,7 @@ export async function publishPlan(
     missing: [],
     ofOtherSources: [],
   };
+  let withoutSeats: readonly RunKey[] = [];
   const tally = await publishTimetable({
     ...env,
     saleOf: values.saleOf,
@@ -39,15 +47,30 @@ export async function publishPlan(
     adopts: values.adopts,
     linesPerGroup: values.linesPerGroup,
     match: async (retry) => {
-      const feed = await matchFeed(env.client.tickets, plan, values, retry);
+      const cluster = new Published(env.client.tickets, retry);
+      await refuseSecondKey(cluster, plan, values.railway);
+      const matched = await matchFeed(env.client.tickets, plan, values, retry);
+      if (values.isWhole && !values.decisions?.size) refuseSecondSource(matched, sourceOf(values));
+      const { feed, leftOut } = values.fromLatestRuns
+        ? await withLatestRuns(matched, cluster, values.fromLatestRuns)
+        : { feed: matched, leftOut: [] };
+      withoutSeats = leftOut;
       (values.checkLimits ?? refuseIfExceeded)(
         await retry(() => exceededInCluster(env.client, feed.timetable, values)),
       );
-      const separate = await separatePortions(feed, new Published(env.client.tickets, retry));
+      const separate = await separatePortions(feed, cluster);
       found = separate;
+      if (values.isDryRun !== true) await retry(async () => await values.beforePublishing?.(separate));
       return withSource(separate, values);
     },
   });
+  for (const run of withoutSeats)
+    countRefused(
+      tally,
+      'NO_LAYOUT',
+      'the train is new, and its source has no layout: pass --layout',
+      describeRunKey(run),
+    );
   const unknown = new Set(
     found.missing.flatMap(({ run, source }) => (source || values.adopts ? [] : describeRunKey(run))),
   );

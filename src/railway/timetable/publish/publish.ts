@@ -174,8 +174,7 @@ class Publication {
     const window = new PublishWindow(nowMs);
     const unclear: Match[] = [];
     await inParallel(feed.runs(), RUNS_IN_FLIGHT_MAX, async ({ plan, source, number, there, isForeign }) => {
-      if (there === undefined)
-        await window.run(() => this.#publish(saleOf ? { ...plan, sale: saleOf(source) } : plan));
+      if (there === undefined) await window.run(() => this.#publish(withSale(plan, saleOf?.(source))));
       else {
         if (mayReplace(source, number, there))
           this.#tally.matchesCancelled.push({ run: source.run, cancelled: there.run });
@@ -189,7 +188,7 @@ class Publication {
         if (there.cancelled) this.#tally.overridden.push(describeRunKey(there.run));
         else if (isForeign || (isUpToDate(there, plan) && !(adopts && there.source === undefined)))
           this.#tally.alreadyThere += 1;
-        else unclear.push({ there, plan: saleOf ? { ...plan, sale: saleOf(source) } : plan });
+        else unclear.push({ there, plan: withSale(plan, saleOf?.(source)) });
       }
       if (this.#tally.left > 0) return;
       this.#done += 1;
@@ -267,6 +266,9 @@ class Publication {
     }
   }
 }
+
+const withSale = (plan: RunPlan, sale: SaleTimes | undefined): RunPlan =>
+  sale === undefined ? plan : { ...plan, sale: { ...plan.sale, ...sale } };
 
 /** A published run, and the plan that the timetable has for it. */
 interface Match {

@@ -3,14 +3,14 @@ import { describe, expect, it } from 'vitest';
 import type { RunPlan } from '../../../client/index.js';
 import { dayStartMs } from '../../../rules/zone-offsets.js';
 import { writeFeed } from '../testing/feeds.js';
-import { saleSchedule } from './sale-rules.js';
+import { readOpeningTimes, saleSchedule } from './sale-rules.js';
 
 const timezone = 'Europe/Berlin';
 const stations = [
   { code: 'K', name: 'Köln' },
   { code: 'L', name: 'London' },
 ];
-const PLAN = { lines: [{ line: 'west', name: 'west', stations, runs: 1 }] };
+const PLAN = { stations };
 const NIGHT_TRAIN: RunPlan = {
   run: { line: 'west', train: 'N1', date: '2027-03-30' },
   stops: [
@@ -42,6 +42,29 @@ describe('sale rules', () => {
     });
   });
 
+  it('find the stations of a table in any case, and without their accents', async () => {
+    const table = [
+      { station: 'koln', timeS: 3_600 },
+      { station: 'LONDON', timeS: 7_200 },
+    ];
+    const { saleOf } = await saleSchedule({ opens: { daysAhead: 0, timeS: 0, table } }, PLAN);
+    expect(saleOf?.(NIGHT_TRAIN).opensMs).toEqual([
+      Date.parse('2027-03-30T01:00+02:00'),
+      Date.parse('2027-03-31T02:00+01:00'),
+    ]);
+  });
+
+  it('open a station with a new name no earlier than a stored row that has lost its station', async () => {
+    const table = [{ station: 'Londres', timeS: 7_200 }];
+    const before = ['Köln', 'Londres'];
+    const schedule = await saleSchedule({ opens: { daysAhead: 0, timeS: 0, table } }, PLAN, { before });
+    expect(schedule).toMatchObject({ warnings: [expect.stringContaining('"Londres"')], stations: before });
+    expect(schedule.saleOf?.(NIGHT_TRAIN).opensMs).toEqual([
+      Date.parse('2027-03-30T00:00+02:00'),
+      Date.parse('2027-03-31T02:00+01:00'),
+    ]);
+  });
+
   it('give no sale times if they restrict nothing, because an older cluster would refuse them', async () => {
     expect((await saleSchedule({ closesBeforeS: 0 }, PLAN)).saleOf).toBeUndefined();
   });
@@ -49,10 +72,14 @@ describe('sale rules', () => {
   it.each([
     ['station,opens\nK,25:00\n', ':2: "25:00" is not a time of day'],
     ['station,opens\nK,8:00\nKöln,9:00\n', ':3: Köln already has another opening time'],
+    ['station,opens\nKöln,8:00\nLodnon,9:00\n', ':3: the feed has no station "Lodnon"'],
     ['station,time\nK,8:00\n', 'no column opens'],
     [undefined, 'cannot read'],
   ])('refuse the table %j', async (text, message) => {
-    const table = join(writeFeed({ 'opens.csv': text }), 'opens.csv');
-    await expect(saleSchedule({ opens: { daysAhead: 2, timeS: 0, table } }, PLAN)).rejects.toThrow(message);
+    const path = join(writeFeed({ 'opens.csv': text }), 'opens.csv');
+    const schedule = readOpeningTimes(path).then((table) =>
+      saleSchedule({ opens: { daysAhead: 2, timeS: 0, table } }, PLAN),
+    );
+    await expect(schedule).rejects.toThrow(message);
   });
 });

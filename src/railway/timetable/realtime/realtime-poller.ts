@@ -7,9 +7,9 @@ import { dateIn } from '../../../text/time-zones.js';
 import { feedStamp } from '../follow/feed-stamp.js';
 import type { FollowOptions } from '../follow/follower.js';
 import { isHeldByRestore } from '../follow/restore-hold.js';
-import { ANY_LAYOUT } from '../layout/seat-layouts.js';
 import { type MatchOptions, matchFeed, publishedIds } from '../match/match-feed.js';
-import { readSource } from '../publish/source.js';
+import { readSource, type SourceOptions } from '../publish/source.js';
+import { inheritSettings } from '../sources/prepare-import.js';
 import { RealtimeFollower, type RealtimeRound } from './realtime-follower.js';
 import { TripIndex } from './run-states.js';
 import type { FeedSnapshot } from './trip-updates.js';
@@ -44,18 +44,16 @@ export class RealtimePoller {
    */
   async poll(snapshot: () => FeedSnapshot | Promise<FeedSnapshot>): Promise<RealtimeRound> {
     const { clock, options } = this;
-    const { tickets, kv } = await this.client();
+    const client = await this.client();
+    const { tickets, kv } = client;
     const source = options.source(clock.wallMs());
     // A new static feed is read immediately, because the realtime feed may already use its ids for other trains.
     const stamp = await feedStamp(source.path);
     if (this.#read?.stamp !== stamp || clock.monotonicMs() - this.#read.atMs >= options.everyMs) {
       const earlier = this.#read?.index;
       const from = addDays(dateIn('UTC', clock.wallMs()), -DAYS_AROUND);
-      const { values = {} } = options;
       const days = 2 * DAYS_AROUND + 1;
-      const published = publishedIds(this.client, values);
-      const index = await readSource({ ...source, layout: ANY_LAYOUT, from, days, published }).then(
-        async (plan) => new TripIndex((await matchFeed(tickets, plan, values)).timetable),
+      const index = await this.#index(client, { ...source, layout: undefined, from, days }).catch(
         // If the static feed has become invalid, keep applying delays with its last valid version. The periodic import reports the
         // error.
         (error: unknown) => (error instanceof RailkvError ? undefined : earlier) ?? Promise.reject(error),
@@ -64,5 +62,12 @@ export class RealtimePoller {
     }
     const isHeld = options.amends === true && (await isHeldByRestore(kv));
     return await this.#follower.apply(await snapshot(), this.#read.index, tickets, isHeld);
+  }
+
+  async #index(client: RailkvClient, given: SourceOptions): Promise<TripIndex> {
+    const request = { source: given, values: { isWhole: true, ...this.options.values }, keepsStored: true };
+    const { source, values } = await inheritSettings(client, request);
+    const plan = await readSource({ ...source, published: publishedIds(this.client, values) });
+    return new TripIndex((await matchFeed(client.tickets, plan, values)).timetable);
   }
 }
