@@ -14,7 +14,8 @@ const STOP_CHANCE = 0.43;
 const MINUTES_BETWEEN_STATIONS = 18;
 const FIRST_IDEOGRAPH = 0x4e00;
 
-const timeOf = (minutes: number): string => new Date(minutes * 60_000).toISOString().slice(11, 19);
+const timeOf = (minutes: number): string =>
+  new Date(Math.round(minutes * 60_000)).toISOString().slice(11, 19);
 
 /** The same sizes always give the same feed. Every train runs daily. */
 export function writeFeed(directory: string, lines: number, trainsPerLine: number): void {
@@ -40,6 +41,8 @@ export function writeFeed(directory: string, lines: number, trainsPerLine: numbe
     const name = `${String.fromCodePoint(FIRST_IDEOGRAPH + station)}州`;
     tables.stops.push(`S${station},${name},${latitude.toFixed(4)},${longitude.toFixed(4)}`);
   }
+  // All trains have one speed, so those in one slot of a corridor are a second apart. They would otherwise be portions of one train.
+  const slots = new Map<string, number>();
   for (let line = 0; line < lines; line += 1) {
     tables.routes.push(`line-${line},bench,Line ${line},101`);
     const first =
@@ -49,9 +52,12 @@ export function writeFeed(directory: string, lines: number, trainsPerLine: numbe
       const train = `G${line * trainsPerLine + nth}`;
       tables.trips.push(`line-${line},daily,${train},${train}`);
       const startMinutes = 6 * 60 + random.below(13 * 60);
+      const slot = `${line % corridors} ${startMinutes - first * MINUTES_BETWEEN_STATIONS}`;
+      const lateS = slots.get(slot) ?? 0;
+      slots.set(slot, lateS + 1);
       for (let at = 0; at < STATIONS_PER_LINE; at += 1) {
         if (at > 0 && at < STATIONS_PER_LINE - 1 && !random.chance(STOP_CHANCE)) continue;
-        const minutes = startMinutes + at * MINUTES_BETWEEN_STATIONS;
+        const minutes = startMinutes + at * MINUTES_BETWEEN_STATIONS + lateS / 60;
         tables.stop_times.push(`${train},${timeOf(minutes)},${timeOf(minutes + 2)},S${first + at},${at}`);
       }
     }

@@ -87,6 +87,33 @@ describe('trips of one train', () => {
       'A B > E',
     ],
     [
+      'with different numbers',
+      DIVIDING.map((each) => ({ ...each, number: each.id })),
+      ['main d: A B C D', 'main e: C E'],
+      'A B > E',
+    ],
+    [
+      'with different numbers and blocks that merge for a short way',
+      [
+        trip('d', 'D 400, A 480, B 485, C 490', '843', { block: 'd' }),
+        trip('e', 'E 410, A 480, B 485, C 490', '853', { block: 'e' }),
+      ],
+      ['main 843: D A B C', 'main 853: E A'],
+      'E > B C',
+    ],
+    [
+      'with different numbers that share only their long middle',
+      [trip('d', 'P 400, A 480, B 510, D 540', '843'), trip('e', 'Q 410, A 480, B 510, E 550', '853')],
+      ['main 843: P A B D', 'main 853: Q A'],
+      'Q > B E; A B > E',
+    ],
+    [
+      'with different numbers that leave together and then differ by two minutes',
+      [trip('d', 'A 480, B 500, C 520', '843'), trip('e', 'A 480, B 502, C 522', '853')],
+      ['main 843: A B C'],
+      '',
+    ],
+    [
       'in one block',
       DIVIDING.map((each) => ({ ...each, number: each.id, block: 'b' })),
       ['main d: A B C D', 'main e: C E'],
@@ -108,11 +135,12 @@ describe('trips of one train', () => {
     });
   });
 
-  it.each<[string, Trip[]]>([
-    ['numbers', DIVIDING.map((each) => ({ ...each, number: each.id }))],
-    ['blocks and no numbers', DIVIDING.map((each) => ({ ...each, number: '', block: each.id }))],
-  ])('are two trains if they have different %s', async (_, trips) => {
-    expect((await railwayWith(trips)).on()).toEqual(['main d: A B C D', 'main e: A B C E']);
+  it('sell a section once if they have different numbers and come from separate imports', async () => {
+    const railway = await railwayWith([DIVIDING[0]!]);
+    const extra = { trips: [{ ...DIVIDING[1]!, number: '853' }] };
+    await railway.import(extra, { isWhole: false });
+    expect(railway.on()).toEqual(['main 101: A B C D', 'main 853: C E']);
+    expect(await railway.import(extra, { isWhole: false })).toMatchObject({ alreadyThere: 1, differing: [] });
   });
 
   it('sell a section once if they belong to different service dates, also in separate imports', async () => {
@@ -163,7 +191,9 @@ describe('trips of one train', () => {
   });
 
   it('are a doubt for the doctor if they have different numbers and the same stations and times', async () => {
-    const railway = await railwayWith([...DIVIDING, { ...DIVIDING[0]!, id: 'extra', number: '901' }]);
+    const railway = await railwayWith(DIVIDING);
+    for (const plan of (await planOf({ trips: [{ ...DIVIDING[0]!, number: '901' }] })).runs())
+      railway.runs.set(describeRunKey(plan.run), plan);
     expect(await findSharedSeats(railway.client.tickets, ['main'], DEFAULTS.nowMs, {})).toEqual({
       findings: [],
       doubts: [expect.stringContaining('main 101/d and main 901 both sell the same coaches')],

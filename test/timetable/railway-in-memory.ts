@@ -11,6 +11,7 @@ import {
   type RunPlan,
   type RunSummary,
 } from '../../src/client/index.js';
+import { partsOf, recordOf } from '../../src/railway/timetable/comparison.js';
 import { isServed } from '../../src/railway/timetable/publish/plan-difference.js';
 import { type PublishValues, publishPlan } from '../../src/railway/timetable/publish/publish-plan.js';
 import { describeRunKey } from '../../src/railway/timetable/publish/published-runs.js';
@@ -20,13 +21,14 @@ import { timeOf } from '../../src/railway/timetable/run-names.js';
 import { DEFAULTS, type FeedFiles, stopTimes, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import type { TimetableOptions, TimetablePlan } from '../../src/railway/timetable/timetable-plan.js';
 import { Catalogue } from '../../src/rules/stations/station-catalogue.js';
+import { afterAmendment, type SourceRecord } from '../../src/rules/trains/source-record.js';
 
 export interface Trip {
   readonly id: string;
   readonly route?: string;
   readonly number?: string;
   readonly block?: string;
-  /** Stop ids with minutes since midnight, such as `A 480, B 500`. */
+  /** Stop ids with minutes since midnight, such as `A 480, B 500`. A stop without minutes has no time. */
   readonly calls: string;
 }
 
@@ -45,7 +47,7 @@ export function filesOf({ trips, stops = {}, routes = {}, files }: Feed): FeedFi
       id,
       at,
       stop: call.split(' ')[0]!,
-      time: `${timeOf(60 * Number(call.split(' ')[1]))}:00`,
+      time: call.includes(' ') ? `${timeOf(60 * Number(call.split(' ')[1]))}:00` : '',
     })),
   );
   const table = (header: string, rows: readonly string[]): string =>
@@ -82,7 +84,11 @@ export async function planOf(feed: Feed, options: Partial<TimetableOptions> = {}
   }
 }
 
-type StoredRun = RunPlan & { readonly cancelled?: true; readonly source?: string };
+type StoredRun = RunPlan & {
+  readonly cancelled?: true;
+  readonly source?: string;
+  readonly sourceRecord?: SourceRecord;
+};
 
 export class RailwayInMemory {
   readonly catalogue = new Catalogue();
@@ -154,6 +160,19 @@ export class RailwayInMemory {
       this.runs.set(describeRunKey(run), { ...this.runs.get(describeRunKey(run)), ...plan });
   }
 
+  /** Changes a run as staff do, so that its record keeps the version of its source. */
+  amendByHand(name: string, change: (plan: RunPlan) => Partial<RunPlan>): void {
+    const before = this.runs.get(name)!;
+    const after = { ...before, ...change(before) };
+    const sourceRecord = afterAmendment(
+      recordOf(before as RunDetail),
+      partsOf(before),
+      partsOf(after),
+      'by hand',
+    );
+    this.runs.set(name, { ...after, sourceRecord });
+  }
+
   cancel(runs: readonly RunKey[]): void {
     for (const name of runs.map(describeRunKey))
       this.runs.set(name, { ...this.runs.get(name)!, cancelled: true });
@@ -181,6 +200,9 @@ const summaryOf = (plan: StoredRun): RunSummary => ({
   arrivalMs: plan.dayStartMs + 1_000 * plan.stops.at(-1)!.arrivalS,
   stops: plan.stops.length,
   planHash: planHash(plan),
+  ...(plan.stops.slice(1, -1).some((stop) => stop.boarding === 'none' || stop.alighting === 'none') && {
+    closedStops: 1,
+  }),
   ...(plan.source && { source: plan.source }),
   ...(plan.cancelled && { cancelled: true }),
 });

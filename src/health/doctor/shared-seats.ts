@@ -2,6 +2,7 @@
 import type { CallOptions, RailkvClient, RunDetail, RunSummary } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import {
+  genericNames,
   SAME_TIME_S,
   SEPARATE_COACHES,
   sharedSection,
@@ -63,15 +64,22 @@ export async function findSharedSeats(
 }
 
 /**
- * Pairs the runs that travel at the same time with a common number, and those that have the same two ends. Runs without a number,
- * which show the name of their line, need only one common end.
+ * Pairs the runs that travel at the same time with a common number, and those that have the same two ends. Runs without a number
+ * of their own, which show another name, need only one common end.
  */
 function candidates(runs: readonly RunSummary[]): Pair[] {
   const travelling = new Map<string, RunSummary[]>();
   const pairs: Pair[] = [];
+  const named = runs.map((each) => ({ ...each, numbers: trainNumbers(each.run.train) }));
+  const generic = new Map(
+    Array.from(
+      Map.groupBy(named, ({ run }) => run.date),
+      ([date, day]) => [date, genericNames(day)],
+    ),
+  );
   for (const other of runs.toSorted((a, b) => a.departureMs - b.departureMs)) {
     const ends = [`${other.departureMs} from ${other.fromName}`, `${other.arrivalMs} to ${other.toName}`];
-    const numbers = trainNumbers(other.run.train);
+    const numbers = trainNumbers(other.run.train).filter((each) => !generic.get(other.run.date)?.has(each));
     const met = new Set<RunSummary>();
     for (const key of [...numbers, ends.join(), ...(other.trainName === undefined ? [] : ends)]) {
       const earlier = (travelling.get(key) ?? []).filter(({ arrivalMs }) => arrivalMs > other.departureMs);

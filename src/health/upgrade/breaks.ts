@@ -74,6 +74,17 @@ export const BREAKS = {
     gain: 'No ticket is sold for a train or a time that the feed does not have.',
     step: 'Before the level rises to 33, import with `--amend --dry-run`, and apply or correct what it lists. Give a feed that only adds trains `--supplement`.',
   },
+  'portions-by-times': {
+    title:
+      'Trips that travel together at the same times are portions of one train, whatever their numbers. A name that many trains share, or equal times on a metro, make no portions.',
+    gain: 'Coupled trains do not sell a seat number twice, and separate trains lose no rides.',
+    step: 'Import with `--dry-run`, and give each portion that it lists its own coaches. Published runs are only reported, with exit code 1. A trip that was left out as a false portion is published.',
+  },
+  'estimated-times': {
+    title: 'A stop without a time in the feed gets one by distance, and the import names it.',
+    gain: 'A ticket from such a stop shows a time close to the real departure.',
+    step: 'Add the times of the stops that the import names to the feed. A published run keeps its evenly divided times until the feed changes its stops.',
+  },
   'dry-run-exit': {
     title:
       'A dry run exits as its import would, and moving a passenger to another seat counts towards the limit of 5 %.',

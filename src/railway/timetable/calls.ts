@@ -2,8 +2,9 @@
  * Builds a trip's calls (the stations where it stops, with times) from its rows in stop_times.txt.
  *
  * Consecutive rows for two platforms of one station become one call, which arrives at the first and departs from the second. A
- * call without times gets them by linear interpolation between its neighbours (GTFS reference, stop_times.txt).
+ * call without times gets an estimate, which assumes a constant speed between the nearest calls that have times.
  */
+import { distanceKm } from '../../rules/stations/stations.js';
 import { STOPS_MAX } from '../../rules/trains/run-limits.js';
 import type { FeedStation } from './stations.js';
 import { type StopUses, usesOfEither } from './stop-uses.js';
@@ -29,6 +30,17 @@ export interface Call {
   readonly stopId: string;
   /** The stop_headsign, or an empty string. */
   readonly headsign: string;
+  /** The shape_dist_traveled, or NaN. */
+  readonly distance: number;
+  /** Present if the feed gives no time. */
+  readonly estimate?: Estimate;
+}
+
+export interface Estimate {
+  /** How the time between the neighbouring calls was divided, in words for a warning. */
+  readonly basis: string;
+  /** The seconds to add to get the time of an even division. */
+  readonly evenShiftS: number;
 }
 
 const problem = (reason: RefusalReason, fileLine: number, message: string): TripProblem => ({
@@ -96,15 +108,33 @@ function fillTimes(calls: readonly Call[]): readonly Call[] {
   let known = 0;
   for (const [at, call] of calls.entries()) {
     if (call.departure === -1) continue;
-    const from = calls[known] ?? call;
-    for (let gap = known + 1; gap < at; gap += 1) {
-      const time =
-        from.departure + Math.round(((call.arrival - from.departure) * (gap - known)) / (at - known));
-      timed[gap] = { ...(timed[gap] ?? call), arrival: time, departure: time };
-    }
+    if (at > known + 1) timed.splice(known + 1, at - known - 1, ...estimated(calls.slice(known, at + 1)));
     known = at;
   }
   return timed;
+}
+
+/** Returns the inner calls of a section with their estimates. Only its first and its last call have times. */
+function estimated(section: readonly Call[]): Call[] {
+  const measured = (basis: string, lengthOf: (from: Call, to: Call) => number) => {
+    const legs = section.slice(1).map((to, at) => lengthOf(section[at]!, to));
+    return { basis, legs, total: legs.reduce((sum, leg) => sum + leg) };
+  };
+  const { basis, legs, total } =
+    [
+      measured('by shape_dist_traveled', (from, to) => to.distance - from.distance),
+      measured('by the coordinates', (from, to) => distanceKm(from.station, to.station)),
+    ].find((each) => Number.isFinite(each.total) && each.total > 0 && each.legs.every((leg) => leg >= 0)) ??
+    measured('at even intervals', () => 1);
+  const startS = section[0]!.departure;
+  const durationS = section.at(-1)!.arrival - startS;
+  let travelled = 0;
+  return section.slice(1, -1).map((call, at) => {
+    travelled += legs[at]!;
+    const time = startS + Math.round((durationS * travelled) / total);
+    const evenShiftS = startS + Math.round((durationS * (at + 1)) / legs.length) - time;
+    return { ...call, arrival: time, departure: time, estimate: { basis, evenShiftS } };
+  });
 }
 
 const HALF_DAY_S = 43_200;

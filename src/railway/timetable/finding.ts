@@ -19,6 +19,7 @@ export type FindingCode =
   | 'BAD_TIMEZONE'
   | 'TIMEZONES_DIFFER'
   | 'NO_TRAIN_NUMBER'
+  | 'ESTIMATED_TIME'
   | 'IGNORED_TRANSFER'
   | 'DROPPED_LINK'
   | 'SHARED_NAME'
@@ -44,6 +45,15 @@ export function formatFinding(finding: Finding): string {
   return `${place}: ${finding.code}: ${finding.message}`;
 }
 
+/** Returns some findings in their order. The codes take turns in the choice, so that a frequent one hides no other. */
+export function sampleOf(findings: readonly Finding[], count: number): readonly Finding[] {
+  const ranked = [...Map.groupBy(findings, ({ code }) => code).values()]
+    .flatMap((same) => [...same.entries()])
+    .sort(([a], [b]) => a - b);
+  const chosen = new Set(ranked.slice(0, count).map(([, finding]) => finding));
+  return findings.filter((finding) => chosen.has(finding));
+}
+
 /** The timetable cannot be read, or the import options do not fit it. */
 export class TimetableError extends InputError {
   override readonly name = 'TimetableError';
@@ -61,7 +71,7 @@ export class TimetableError extends InputError {
   }
 }
 
-/** How many findings are kept for printing. Further ones are only counted. */
+/** How many findings of each code are kept for printing. Further ones are only counted. */
 const FINDINGS_KEPT_MAX = 1_000;
 
 /** Collects the warnings of an import, and throws on the first error. */
@@ -93,7 +103,8 @@ export class Findings {
   }
 
   #keep(finding: Finding): void {
-    this.#counts.set(finding.code, (this.#counts.get(finding.code) ?? 0) + 1);
-    if (this.#kept.length < FINDINGS_KEPT_MAX) this.#kept.push(finding);
+    const count = (this.#counts.get(finding.code) ?? 0) + 1;
+    this.#counts.set(finding.code, count);
+    if (count <= FINDINGS_KEPT_MAX) this.#kept.push(finding);
   }
 }

@@ -3,7 +3,7 @@
  * dates may be shifted to other dates, and the trains then keep their times of day.
  */
 
-import type { RunKey, Station } from '../../client/index.js';
+import type { Station } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
 import { NAME_BYTES_MAX } from '../../rules/cluster/placement-limits.js';
 import { addDays, DAY_MS } from '../../rules/dates.js';
@@ -22,6 +22,7 @@ import { openFeed } from './feed-source.js';
 import { Findings, TimetableError } from './finding.js';
 import { groupBy } from './group-by.js';
 import { ANY_LAYOUT, type SeatLayout } from './layout/seat-layouts.js';
+import { runOf } from './planned-run.js';
 import { RefusalList } from './refusal-list.js';
 import { readAgencies, readRoutes } from './routes.js';
 import { lengthProblem, limitProblem } from './run-limits.js';
@@ -447,34 +448,6 @@ function datesAdvice({ first, last }: { first: string; last: string }, today: st
   if (last <= today)
     return `get a current feed, or pass --from ${first} --as tomorrow to publish the old trains on future dates`;
   return first > today ? `pass --from ${first}` : `choose other dates up to ${last} with --from and --days`;
-}
-
-function runOf(
-  { trip, layout, train }: Named,
-  run: RunKey,
-  start: number,
-  timezone: string,
-  vehicles: readonly string[],
-): PlannedRun {
-  const stops = trip.stations.map(({ code, name, timezone: stopTimezone }, at) => ({
-    station: code,
-    name,
-    arrivalS: trip.times[2 * at] ?? 0,
-    departureS: trip.times[2 * at + 1] ?? 0,
-    ...trip.uses[at],
-    ...trip.labels[at],
-    ...(stopTimezone && stopTimezone !== timezone && { timezone: stopTimezone }),
-  }));
-  const plan = {
-    run,
-    stops,
-    coaches: layout.coaches,
-    dayStartMs: start,
-    timezone,
-    ...(vehicles.length > 0 && { vehicles }),
-  };
-  const alsoCalled = [trip.train, trip.plainName].filter((name) => name !== train);
-  return alsoCalled.length === 0 ? plan : { ...plan, alsoCalled };
 }
 
 /** Shortens the name of a line to the size that the catalogue accepts, without splitting a character. */

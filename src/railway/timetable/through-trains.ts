@@ -9,6 +9,7 @@
 import { SAME_TIME_S } from '../../rules/trains/shared-seats.js';
 import { numbersOf } from '../../rules/trains/train-names.js';
 import { CallIndex, type CallRange } from './call-index.js';
+import { joinShifts } from './even-times.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
@@ -135,10 +136,12 @@ export class ThroughTrains {
       trips.filter(({ problem, repeated }) => problem === undefined && !repeated),
       transfers,
     );
-    this.#overlapping = groupBy(this.#links, ({ from, to, overlap }) => (overlap > 1 ? [from, to] : []));
+    this.#overlapping = groupBy(this.#links, ({ from, to, overlap, isByNumber }) =>
+      overlap > 1 && !isByNumber ? [from, to] : [],
+    );
   }
 
-  /** Returns a key for each block of the train, and for each link to an overlapping trip. Trains with a common key are one vehicle. */
+  /** Returns a key for each block of the train, and for each link to an overlapping trip that rests on more than a number. Trains with a common key are one vehicle. */
   vehiclesOf(train: FeedTrip): string[] {
     return (train.parts ?? [{ trip: train }]).flatMap(({ trip }) => [
       ...(trip.block === '' ? [] : [`block ${trip.block}`]),
@@ -252,6 +255,7 @@ function joinTrips(train: FeedTrip, { to, overlap }: Link<FeedTrip>): FeedTrip {
     train: number || train.train,
     stations: [...train.stations, ...to.stations.slice(overlap)],
     times: Int32Array.from([...train.times.slice(0, -1), ...to.times.slice(2 * overlap - 1)]),
+    ...joinShifts(train, to, train.stations.length - 1, overlap),
     uses: [...train.uses.slice(0, first), ...uses],
     stopIds: [...train.stopIds.slice(0, first), ...to.stopIds],
     labels: [...train.labels.slice(0, first), ...to.labels],

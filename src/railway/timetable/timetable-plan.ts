@@ -114,6 +114,10 @@ export interface PlannedRun extends RunPlan {
   readonly alsoCalled?: readonly string[];
   /** The blocks and links of the train. Trains that have one in common are one vehicle, whatever their numbers. */
   readonly vehicles?: readonly string[];
+  /** The transport mode, unless it is rail. */
+  readonly mode?: Mode;
+  /** For each stop, the seconds from its estimated time to that of an even division (`even-times.ts`). Absent if all are 0. */
+  readonly evenShiftsS?: readonly number[] | undefined;
   /** The source that the run records when it is published. */
   readonly source?: string;
 }
@@ -163,7 +167,7 @@ export interface TimetablePlan {
   readonly layoutCheck: LayoutCheck;
   /** Describes the layout's rules that apply to no planned train. */
   unusedRules(): readonly string[];
-  /** The first 1,000 warnings. */
+  /** The first 1,000 warnings of each code. */
   readonly findings: readonly Finding[];
   readonly findingCounts: ReadonlyMap<FindingCode, number>;
   /** Every station of the feed, including those at which no planned run calls. */

@@ -38,6 +38,8 @@ export interface FeedTrip {
   readonly stations: readonly FeedStation[];
   /** The arrival (index 2i) and departure (index 2i + 1) at station i, in seconds since the start of the service day. */
   readonly times: Int32Array;
+  /** See `PlannedRun.evenShiftsS`. */
+  readonly evenShiftsS?: readonly number[] | undefined;
   /** The stop_sequence of each station. Undefined where several rows of stop_times.txt were merged. */
   readonly sequences: readonly (number | undefined)[];
   /** The boarding and alighting rules at each station. */
@@ -102,6 +104,8 @@ class TripReader {
   #hasShortNames = false;
   #hasNamedColumn = false;
   #departures = 0;
+  /** The stations for which an estimated time has been reported. */
+  readonly #estimated = new Set<FeedStation>();
 
   constructor(readonly parts: FeedParts) {}
 
@@ -274,6 +278,7 @@ class TripReader {
       arrival: arrival === -1 ? departure : arrival,
       departure: departure === -1 ? arrival : departure,
       uses,
+      distance: Number(row.get('shape_dist_traveled') || Number.NaN),
       fileLine: row.line,
     });
   }
@@ -292,12 +297,26 @@ class TripReader {
       const sequences = calls.map(({ sequence }) => (sequence < 0 ? undefined : sequence));
       const stopIds = calls.map(({ stopId }) => stopId);
       const labels = calls.map((call) => labelsAt(trip, call));
-      const timed = { ...trip, stations, times, sequences, uses, stopIds, labels };
+      this.#warnOfEstimates(trip, calls);
+      const evenShiftsS = calls.some(({ estimate }) => estimate?.evenShiftS)
+        ? calls.map(({ estimate }) => estimate?.evenShiftS ?? 0)
+        : undefined;
+      const timed = { ...trip, stations, times, evenShiftsS, sequences, uses, stopIds, labels };
       const repeats = this.#repeats.get(trip.id);
       if (repeats === undefined) return [timed];
       const { departures, problem } = repeats;
       return [...repeated(timed, departures), ...(problem === undefined ? [] : [{ ...trip, problem }])];
     });
+  }
+
+  /** Names each station once, because a feed usually omits its time in every trip. */
+  #warnOfEstimates(trip: FeedTrip, calls: readonly Call[]): void {
+    for (const { station, estimate, fileLine } of calls) {
+      if (estimate === undefined || this.#estimated.has(station)) continue;
+      this.#estimated.add(station);
+      const message = `${station.name} has no time in trip ${trip.id} and possibly others, so tickets show one that is estimated ${estimate.basis}: add the times to the feed`;
+      this.parts.findings.warn('ESTIMATED_TIME', 'stop_times.txt', fileLine, message);
+    }
   }
 }
 

@@ -35,6 +35,28 @@ export interface Section {
 export const trainNumbers = (train: string): readonly string[] =>
   numbersOf(train).filter((number) => !/^\d+:\d\d/.test(number));
 
+/** No train has portions with this many different departures and this many different arrivals. */
+const UNRELATED_TRIPS_MIN = 5;
+
+/** Returns the names that many unrelated trips of one date share, such as a category or a line. They identify no train. */
+export function genericNames(
+  trips: Iterable<{
+    readonly numbers: readonly string[];
+    readonly departureMs: number;
+    readonly arrivalMs: number;
+  }>,
+): ReadonlySet<string> {
+  const named = new Map<string, { departureMs: number; arrivalMs: number }[]>();
+  for (const trip of trips) for (const number of trip.numbers) named.getOrInsert(number, []).push(trip);
+  const generic = new Set<string>();
+  for (const [name, same] of named) {
+    const count = (time: 'departureMs' | 'arrivalMs'): number => new Set(same.map((trip) => trip[time])).size;
+    if (same.length > 1 && Math.min(count('departureMs'), count('arrivalMs')) >= UNRELATED_TRIPS_MIN)
+      generic.add(name);
+  }
+  return generic;
+}
+
 /** An older version may have published a station under a second code. */
 export const isSameStation = (a: Call, b: Call): boolean => a.station === b.station || a.name === b.name;
 
@@ -44,10 +66,24 @@ export const soldSection = ({ stops }: Pick<SeatPlan, 'stops'>): Section => ({
   to: stops.findLastIndex(({ alighting }) => alighting !== 'none'),
 });
 
+/** Forbids every journey outside the section. */
+export const limitedTo = <Plan extends Pick<SeatPlan, 'stops'>>(plan: Plan, { from, to }: Section): Plan => ({
+  ...plan,
+  stops: plan.stops.map((stop, at) => ({
+    ...stop,
+    ...((at < from || at >= to) && (at !== to || to < plan.stops.length - 1) && { boarding: 'none' }),
+    ...((at <= from || at > to) && (at !== from || from > 0) && { alighting: 'none' }),
+  })),
+});
+
 const intersects = (a: Section, b: Section): boolean => Math.max(a.from, b.from) < Math.min(a.to, b.to);
 
 /** Returns the indexes in both plans of their calls at the same station and time, in order of travel. */
-function commonCalls(one: SeatPlan, other: SeatPlan, toleranceS: number): (readonly [number, number])[] {
+export function commonCalls(
+  one: SeatPlan,
+  other: SeatPlan,
+  toleranceS: number,
+): (readonly [number, number])[] {
   const offsetS = (one.dayStartMs - other.dayStartMs) / 1_000;
   const calls: (readonly [number, number])[] = [];
   for (const [at, call] of one.stops.entries()) {

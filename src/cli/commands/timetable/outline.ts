@@ -1,6 +1,6 @@
 /** Summarises what an import would publish. The summary is the output of --dry-run, and is also printed before a real import. */
 
-import { formatFinding } from '../../../railway/timetable/finding.js';
+import { formatFinding, sampleOf } from '../../../railway/timetable/finding.js';
 import { groupBy } from '../../../railway/timetable/group-by.js';
 import { layoutAdvice } from '../../../railway/timetable/layout/layout-file.js';
 import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
@@ -25,9 +25,9 @@ export function renderOutline(plan: TimetablePlan): string {
         : `, for example ${example.line} ${example.train} ${example.date} (${example.file}:${example.fileLine}): ${example.message}`;
     return `  left out ${count}: ${reason}${where}\n`;
   });
-  const findings = plan.findings
-    .slice(0, FINDINGS_SHOWN)
-    .map((finding) => `  ${finding.severity}: ${formatFinding(finding)}\n`);
+  const findings = sampleOf(plan.findings, FINDINGS_SHOWN).map(
+    (finding) => `  ${finding.severity}: ${formatFinding(finding)}\n`,
+  );
   const more = countFindings(plan) - findings.length;
   return [
     `${plural(plan.runCount, 'run')} on ${plural(plan.lines.length, 'line')}, ${span}${origin}, times in ${plan.timezone}\n`,

@@ -16,7 +16,7 @@ import {
 import { inParallel } from '../../../env/in-parallel.js';
 import { compareText } from '../../../env/sorted.js';
 import { hasConflict, IMPORT_REASON, PARTS } from '../../../rules/trains/source-record.js';
-import { recordAfterImport } from '../publish/comparison.js';
+import { recordAfterImport } from '../comparison.js';
 import { differenceOf } from '../publish/plan-difference.js';
 import { describeRunKey } from '../publish/published-runs.js';
 import { coverRuns, plannedDayOf } from '../publish/room-cover.js';

@@ -2,6 +2,7 @@
  * Finds the published runs that consist of several trains of the feed. Older versions joined a train with its return trip if each
  * direction had its own stops, because they did not know that those stops are the same stations. Such a run stays as it is.
  */
+import { joinShifts, variantsOf } from '../even-times.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedRun } from '../timetable-plan.js';
 import type { FeedRun, PublishedRun } from './match-runs.js';
@@ -20,8 +21,8 @@ export function joinedRuns<Train extends FeedRun>(
     const [train, rival] = (starting.get(startOf(calls[0])) ?? []).filter(
       (each) =>
         !taken.has(each) &&
-        each.plan.stops.every(
-          (stop, at) => stop.station === calls[at]?.station && shiftOf(stop, calls[at]) === 0,
+        variantsOf(each.plan).some(({ stops }) =>
+          stops.every((stop, at) => stop.station === calls[at]?.station && shiftOf(stop, calls[at]) === 0),
         ),
     );
     if (train === undefined || rival !== undefined) return undefined;
@@ -44,5 +45,6 @@ export function appendRun(run: PlannedRun, next: PlannedRun): PlannedRun {
   const { arrivalS, alighting } = run.stops.at(-1)!;
   const { alighting: _, ...departure } = next.stops[0]!;
   const junction = { ...departure, arrivalS, ...(alighting && { alighting }) };
-  return { ...run, stops: [...run.stops.slice(0, -1), junction, ...next.stops.slice(1)] };
+  const stops = [...run.stops.slice(0, -1), junction, ...next.stops.slice(1)];
+  return { ...run, stops, ...joinShifts(run, next, run.stops.length - 1) };
 }

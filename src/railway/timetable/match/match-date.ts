@@ -16,6 +16,7 @@ import { foldName } from '../../../rules/stations/station-names.js';
 import { NAME_LENGTH_MAX } from '../../../rules/trains/run-limits.js';
 import { numbersOf } from '../../../rules/trains/train-names.js';
 import { dayStartMs } from '../../../rules/zone-offsets.js';
+import { variantsOf } from '../even-times.js';
 import { groupBy } from '../group-by.js';
 import { timeOf } from '../run-names.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
@@ -93,7 +94,7 @@ export class DateMatcher {
   readonly #byName: ReadonlyMap<string, readonly Station[]>;
   /** The coaches of some published runs. A train with other coaches is still the same train, so its hash is tried with these too. */
   readonly #layouts: (readonly Coach[])[] = [];
-  readonly #hashes = new WeakMap<FeedRun, string[]>();
+  readonly #hashes = new WeakMap<FeedRun, string[][]>();
 
   /** @param stations The published identity of each station, by its code in the feed. */
   constructor(
@@ -319,8 +320,8 @@ export class DateMatcher {
   #hasPlan({ planHash: present, publishedHash }: RunSummary, train: FeedRun): boolean {
     const hashes = this.#hashes.getOrInsert(train, []);
     return [train.plan.coaches, ...this.#layouts].some((coaches, at) => {
-      hashes[at] ??= planHash({ ...train.plan, coaches });
-      return hashes[at] === present || hashes[at] === publishedHash;
+      hashes[at] ??= variantsOf(train.plan).map((plan) => planHash({ ...plan, coaches }));
+      return hashes[at].some((hash) => hash === present || hash === publishedHash);
     });
   }
 
@@ -331,7 +332,8 @@ export class DateMatcher {
       if (this.#layouts.length >= LAYOUTS_MAX || failures >= LAYOUTS_MAX) return;
       if (published.planHash === undefined || this.#hasPlan(published, feed)) continue;
       const coaches = (await this.cluster.details([published])).get(published)?.coaches ?? [];
-      if (planHash({ ...feed.plan, coaches }) === published.planHash) this.#layouts.push(coaches);
+      if (variantsOf(feed.plan).some((plan) => planHash({ ...plan, coaches }) === published.planHash))
+        this.#layouts.push(coaches);
       else failures += 1;
     }
   }

@@ -12,6 +12,7 @@ import { addDays } from '../../../rules/dates.js';
 import { dayNumber, type StationTransfer } from '../../../rules/stations/station-transfers.js';
 import { languageFieldsOf, searchFieldsOf } from '../../../rules/stations/stations.js';
 import { dateIn } from '../../../text/time-zones.js';
+import { withEvenTimes } from '../even-times.js';
 import { publishedId } from '../stations.js';
 import type {
   FindPublishedIds,
@@ -21,6 +22,7 @@ import type {
   TimetablePlan,
 } from '../timetable-plan.js';
 import { displayNameOf } from '../train-number.js';
+import { evenlyTimed } from './evenly-timed.js';
 import { keepCities, removedCity } from './match-cities.js';
 import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
 import { isUnchangedLine, type MatchedLines, matchLines } from './match-lines.js';
@@ -117,7 +119,7 @@ export async function matchFeed(
   const own = await matchPlan(cluster, selected.withAllLines(), options);
   const neighbours = selected.withNeighbours?.();
   const wide = neighbours ? await matchPlan(cluster, neighbours, { ...options, isLookUp: true }) : own;
-  return new Rewriting(
+  const rewriting = new Rewriting(
     selected,
     own.plan,
     own.registered,
@@ -125,7 +127,9 @@ export async function matchFeed(
     own.lines,
     own.placements,
     wide,
-  ).result(own.present, own.matcher, options.isWhole ?? true, sourceOf(options));
+  );
+  if (selected.findingCounts.has('ESTIMATED_TIME')) await rewriting.keepEvenTimes(cluster);
+  return rewriting.result(own.present, own.matcher, options.isWhole ?? true, sourceOf(options));
 }
 
 interface PlanOptions extends MatchOptions {
@@ -278,6 +282,7 @@ const codesOf = (stations: ReadonlyMap<string, Station>, catalogue: StationMatch
 class Rewriting {
   /** The ids that the selected lines have in the feed. */
   readonly #selected: ReadonlySet<string>;
+  #evenlyTimed: ReadonlySet<RunSummary | undefined> = new Set();
 
   constructor(
     private readonly selection: TimetablePlan,
@@ -290,6 +295,10 @@ class Rewriting {
     private readonly wide: MatchedPlan,
   ) {
     this.#selected = new Set([...selection.lines.map(({ line }) => line), ...selection.idleLines]);
+  }
+
+  async keepEvenTimes(cluster: Published): Promise<void> {
+    this.#evenlyTimed = new Set(await evenlyTimed(this.#runs(true), cluster));
   }
 
   result(
@@ -445,7 +454,8 @@ class Rewriting {
       const times = { arrivalS: stop.arrivalS + shiftS, departureS: stop.departureS + shiftS };
       return { ...stop, ...times, ...named, station: stopCodes?.[at] ?? codes?.get(code) ?? code };
     });
-    return { ...source, run, stops, dayStartMs };
+    const plan = { ...source, run, stops, dayStartMs };
+    return this.#evenlyTimed.has(there) ? withEvenTimes(plan) : plan;
   }
 
   /** A run stays on its published line, so its stations are registered there. */

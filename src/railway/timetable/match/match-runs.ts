@@ -11,6 +11,7 @@
  */
 import type { RunKey, RunSummary } from '../../../client/index.js';
 import { DAY_MS } from '../../../rules/dates.js';
+import { variantsOf } from '../even-times.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedRun } from '../timetable-plan.js';
 import { type Candidate, Pairs } from './pairs.js';
@@ -159,7 +160,9 @@ class DayMatcher {
     const similarity = similarityOf(feed.plan.stops, calls);
     const isSame = (own: readonly Call[]): boolean =>
       own.length === feed.plan.stops.length &&
-      feed.plan.stops.every((stop, at) => stop.station === own[at]?.station && shiftOf(stop, own[at]) === 0);
+      variantsOf(feed.plan).some(({ stops }) =>
+        stops.every((stop, at) => stop.station === own[at]?.station && shiftOf(stop, own[at]) === 0),
+      );
     const numbers = publishedNumbers(summary.run.train);
     const isExact =
       isSame(calls) ||

@@ -7,6 +7,7 @@
  */
 import {
   planHash,
+  type RunDetail,
   type RunKey,
   type RunPlan,
   type RunSummary,
@@ -14,7 +15,9 @@ import {
 } from '../../../client/index.js';
 import { addDays } from '../../../rules/dates.js';
 import {
+  genericNames,
   isSameStation,
+  limitedTo,
   SAME_TIME_S,
   type Section,
   sharedSection,
@@ -22,19 +25,20 @@ import {
   trainNumbers,
 } from '../../../rules/trains/shared-seats.js';
 import { CallIndex, type CallRange, type TimedCall } from '../call-index.js';
+import { partsOf, recordOf } from '../comparison.js';
 import { groupBy } from '../group-by.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
 import type { MatchedFeed, MatchedRun } from './match-feed.js';
 import { idOf } from './match-runs.js';
+import { areTied, formerToleranceOf, type Identity, toleranceOf } from './portion-evidence.js';
 import type { Rides, SharedSeats } from './portion-report.js';
 import type { Published } from './published.js';
-import { MOVED_MS_MAX } from './similarity.js';
+import { departureOf, MOVED_MS_MAX } from './similarity.js';
 
-interface Claim {
+interface Claim extends Identity {
   readonly run: RunKey;
-  /** Empty if the train has no number. */
-  readonly numbers: readonly string[];
-  readonly vehicles: readonly string[];
+  /** For a published train of the feed: whether the feed asks for no more than the run has, or for stops that it has closed, or for other seats. */
+  readonly published?: 'whole' | 'shortened' | 'changed' | undefined;
   /** The plan that is on sale, followed by the same seats at the feed's times if the plans differ. */
   readonly onSale: readonly RunPlan[];
   /** The feed's plan, if the import may publish or amend the run. */
@@ -47,6 +51,7 @@ interface Claim {
 }
 
 type Train = Pick<MatchedRun, 'plan' | 'source' | 'number' | 'there' | 'isForeign'>;
+type DetailOf = (there: RunSummary) => RunDetail | undefined;
 type Index = ReadonlyMap<string, readonly Claim[]>;
 
 /** Returns the feed with runs that sell no seat twice, and each case in which it found shared seats. */
@@ -56,8 +61,10 @@ export async function separatePortions(feed: MatchedFeed, cluster: Published): P
   const unmatched = [...(await cluster.details(unmatchedNear(feed, stale)))].map(
     ([summary, plan]): Claim => ({
       run: summary.run,
+      names: trainNumbers(summary.run.train),
       numbers: trainNumbers(summary.run.train),
       vehicles: [],
+      plan,
       onSale: [plan],
       isStale: stale.has(summary),
     }),
@@ -66,8 +73,10 @@ export async function separatePortions(feed: MatchedFeed, cluster: Published): P
   const ambiguous = feed.ambiguous.map(
     ({ run, plan, numbers }): Claim => ({
       run,
+      names: numbers,
       numbers,
       vehicles: plan.vehicles ?? [],
+      plan,
       onSale: [plan],
       isAmbiguous: true,
     }),
@@ -124,9 +133,10 @@ function unmatchedNear(feed: MatchedFeed, stale: ReadonlySet<RunSummary>): RunSu
   const spans = new Map<string, { fromMs: number; toMs: number }>();
   for (const { plan, number, there } of feed.allRuns()) {
     matched.add(there);
-    const fromMs = plan.dayStartMs + 1_000 * plan.stops[0]!.departureS;
-    const toMs = plan.dayStartMs + 1_000 * plan.stops.at(-1)!.arrivalS;
-    for (const each of number === '' ? [''] : trainNumbers(number)) {
+    const [fromMs, toMs] = [departureOf(plan), arrivalOf(plan)];
+    // The empty key stands for any number. A run that is published whole gives way to no train with another number.
+    const mayGiveWay = number === '' || there === undefined || there.closedStops !== undefined;
+    for (const each of [...trainNumbers(number), ...(mayGiveWay ? [''] : [])]) {
       const key = `${plan.run.date} ${each}`;
       const span = spans.get(key) ?? { fromMs, toMs };
       spans.set(key, { fromMs: Math.min(fromMs, span.fromMs), toMs: Math.max(toMs, span.toMs) });
@@ -160,8 +170,8 @@ class Portions {
   }
 
   /** Adds the trains of the next date, and decides those of the date before. */
-  add(trains: readonly Train[], detailOf: (there: RunSummary) => RunPlan | undefined): void {
-    const claims = trains.flatMap((train) => claimOf(train, detailOf));
+  add(trains: readonly Train[], detailOf: DetailOf): void {
+    const claims = claimsOf(trains, detailOf);
     this.#days = [...this.#days.slice(-2), { claims, index: groupBy(claims, keysOf) }];
     const stopsOf = ({ wanted }: Claim): number => wanted?.stops.length ?? 0;
     for (const claim of this.#days.at(-2)?.claims.toSorted((a, b) => stopsOf(b) - stopsOf(a)) ?? [])
@@ -186,12 +196,11 @@ class Portions {
     near.delete(claim);
     const rivals: { other: Claim; section: Section }[] = [];
     for (const other of near) {
-      const knownS = toleranceOf(claim, other);
+      const knownS = keptToleranceOf(claim, other) ?? toleranceOf(claim, other);
       // The block of a stale run is unknown, so it may be the train's.
       const sameS = knownS ?? (other.isStale && claim.vehicles.length > 0 ? 0 : undefined);
       if (sameS === undefined) continue;
-      const overlapsOnSale = (toleranceS: number): boolean =>
-        claim.onSale.some((plan) => other.onSale.some((each) => sharedSection(plan, each, toleranceS)));
+      const overlapsOnSale = (toleranceS: number): boolean => overlap(claim.onSale, other.onSale, toleranceS);
       if (overlapsOnSale(sameS)) {
         // Closing stops of a run on sale would refund passengers whose train runs, so the pair is only reported, and only once.
         const stays = other.wanted ? other.granted : other.onSale[0];
@@ -200,9 +209,11 @@ class Portions {
         if (section) this.#report(wanted, [{ other, section }], 'sold-twice', []);
         continue;
       }
+      // Times alone take nothing from a run that is published whole.
+      if (claim.published === 'whole' && knownS !== undefined && !areTied(claim, other)) continue;
       // A stale run keeps its section, also if the other portions have moved to other times.
       const movedS = MOVED_MS_MAX / 1_000;
-      const mayHaveMoved = other.isStale && sameS > 0 && !overlapsOnSale(movedS);
+      const mayHaveMoved = other.isStale && areTied(claim, other) && !overlapsOnSale(movedS);
       for (const plan of [...other.onSale, other.granted]) {
         const section = plan && sharedSection(wanted, plan, mayHaveMoved ? movedS : sameS);
         if (section) rivals.push({ other, section });
@@ -236,22 +247,56 @@ class Portions {
   }
 }
 
-function claimOf(
-  { plan, number, there, isForeign }: Train,
-  detailOf: (there: RunSummary) => RunPlan | undefined,
-): Claim[] {
-  if (there?.cancelled) return [];
-  const detail = there && detailOf(there);
-  return [
-    {
-      run: plan.run,
-      numbers: number === '' ? [] : [...trainNumbers(number), ...trainNumbers(there?.run.train ?? '')],
-      vehicles: plan.vehicles ?? [],
-      onSale: there === undefined ? [] : detail ? [detail, ...retimed(detail, plan)] : [plan],
-      ...(!isForeign && { wanted: plan }),
-    },
-  ];
+const overlap = (
+  plans: readonly RunPlan[],
+  others: readonly (RunPlan | undefined)[],
+  toleranceS: number,
+): boolean => plans.some((plan) => others.some((other) => other && sharedSection(plan, other, toleranceS)));
+
+/** For a shortened run, returns the tolerance by which it has lost a section: the largest that takes nothing that it has on sale. */
+function keptToleranceOf(claim: Claim, other: Claim): number | undefined {
+  if (claim.published !== 'shortened') return undefined;
+  return [toleranceOf(claim, other), formerToleranceOf(claim, other)]
+    .filter((each) => each !== undefined)
+    .sort((a, b) => b - a)
+    .find((toleranceS) => !overlap(claim.onSale, [...other.onSale, other.granted], toleranceS));
 }
+
+function claimsOf(trains: readonly Train[], detailOf: DetailOf): Claim[] {
+  const named = trains.map((train) => {
+    const { plan, number, there } = train;
+    const numbers = number === '' ? [] : [...trainNumbers(number), ...trainNumbers(there?.run.train ?? '')];
+    return { train, numbers, departureMs: departureOf(plan), arrivalMs: arrivalOf(plan) };
+  });
+  const generic = genericNames(named);
+  return named.flatMap(({ train: { plan, there, isForeign }, numbers }): Claim[] => {
+    if (there?.cancelled) return [];
+    const detail = there && detailOf(there);
+    return [
+      {
+        run: plan.run,
+        names: numbers,
+        numbers: numbers.filter((each) => !generic.has(each)),
+        vehicles: plan.vehicles ?? [],
+        plan,
+        onSale: there === undefined ? [] : detail ? [detail, ...retimed(detail, plan)] : [plan],
+        ...(there && { published: detail ? publishedAs(detail, plan) : 'whole' }),
+        ...(!isForeign && { wanted: plan }),
+      },
+    ];
+  });
+}
+
+/** A change by staff does not count, because it is kept and makes the timetable ask for no other seats. */
+function publishedAs(run: RunDetail, plan: RunPlan): Claim['published'] {
+  const [record, parts] = [recordOf(run), partsOf(plan)];
+  const isAll = ({ stops }: RunPlan, { from, to }: Section): boolean => from === 0 && to === stops.length - 1;
+  if (record.stops.settled !== parts.stops && !isAll(plan, sectionOnSale(plan, run)))
+    return isAll(run, soldSection(run)) ? 'changed' : 'shortened';
+  return record.coaches.settled === parts.coaches ? 'whole' : 'changed';
+}
+
+const arrivalOf = ({ dayStartMs, stops }: RunPlan): number => dayStartMs + 1_000 * stops.at(-1)!.arrivalS;
 
 /** Returns the seats that a run has on sale at the times of its new plan: within that plan, and beyond it if the train is cut short. */
 function retimed(onSale: RunPlan, plan: RunPlan): RunPlan[] {
@@ -277,24 +322,13 @@ const callsOf = ({ onSale, wanted }: Claim): TimedCall[] =>
   );
 
 /** Two trains are compared only if they have one of these keys in common. */
-const keysOf = ({ numbers, vehicles, onSale, wanted }: Claim): string[] => [
-  ...numbers.map((number) => `number ${number}`),
+const keysOf = ({ names, vehicles, onSale, wanted }: Claim): string[] => [
+  ...names.map((number) => `number ${number}`),
   ...vehicles,
   ...[...new Set([...onSale, ...(wanted ? [wanted] : [])])].flatMap(({ stops, dayStartMs }) =>
     stops.slice(0, -1).map(({ station, departureS }) => `${dayStartMs / 1_000 + departureS} ${station}`),
   ),
 ];
-
-/**
- * Trains with different numbers, or in different blocks, have their own coaches even if they are coupled. If the feed says neither,
- * trains with exactly the same times may be one.
- * @returns how much the times of the two may differ if they are one train, or undefined if they are two trains
- */
-function toleranceOf(one: Claim, other: Claim): number | undefined {
-  const keys = ['numbers', 'vehicles'] as const;
-  if (keys.some((key) => one[key].some((each) => other[key].includes(each)))) return SAME_TIME_S;
-  return keys.some((key) => one[key].length > 0 && other[key].length > 0) ? undefined : 0;
-}
 
 /** Returns the section of the feed's plan between the first and the last of its stations that the published run sells. */
 function sectionOnSale({ stops }: RunPlan, onSale: RunPlan): Section {
@@ -303,16 +337,6 @@ function sectionOnSale({ stops }: RunPlan, onSale: RunPlan): Section {
   const isSold = (stop: StopTime): boolean => sold.some((each) => isSameStation(stop, each));
   return { from: stops.findIndex(isSold), to: stops.findLastIndex(isSold) };
 }
-
-/** Forbids every journey outside the section. */
-const limitedTo = <Plan extends RunPlan>(plan: Plan, { from, to }: Section): Plan => ({
-  ...plan,
-  stops: plan.stops.map((stop, at) => ({
-    ...stop,
-    ...((at < from || at >= to) && (at !== to || to < plan.stops.length - 1) && { boarding: 'none' }),
-    ...((at <= from || at > to) && (at !== from || from > 0) && { alighting: 'none' }),
-  })),
-});
 
 /**
  * Limits a plan to its longest section that no rival sells, because a run cannot forbid journeys across a gap.

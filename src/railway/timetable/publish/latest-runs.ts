@@ -15,12 +15,12 @@ import { compareText } from '../../../env/sorted.js';
 import { addDays, daysBetween } from '../../../rules/dates.js';
 import { dateIn, localTimeMs, timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { partsOf, recordOf } from '../comparison.js';
 import { groupBy } from '../group-by.js';
 import { layoutAdvice } from '../layout/layout-file.js';
 import type { MatchedFeed, MatchedRun } from '../match/match-feed.js';
 import { idOf } from '../match/match-runs.js';
 import { COMPARED_DATES, type Published } from '../match/published.js';
-import { partsOf, recordOf } from './comparison.js';
 
 const READS_IN_FLIGHT = 32;
 /** Bounds the hashes that are tried for a run before it is read. */

@@ -11,9 +11,9 @@ import {
 } from '../../../client/index.js';
 import { labelsHashOf } from '../../../rules/trains/plan-hash.js';
 import { PARTS, pendingChangeOf } from '../../../rules/trains/source-record.js';
+import { partsOf, recordAfterImport, recordOf } from '../comparison.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import type { Retry } from '../match/published.js';
-import { partsOf, recordAfterImport, recordOf } from './comparison.js';
 import { describeRunKey } from './published-runs.js';
 import type { Tally } from './tally.js';
 

@@ -1,13 +1,13 @@
 /** Compares a published run with its timetable, by the rules that the store applies (`rules/trains/source-record.ts`). */
-import { planHash, type RunDetail, type RunPlan, type RunSummary } from '../../../client/index.js';
-import { publishFrom } from '../../../client/tickets/ticket-results.js';
-import { labelsHashOf, type PartHashes, partHashesOf } from '../../../rules/trains/plan-hash.js';
+import { planHash, type RunDetail, type RunPlan, type RunSummary } from '../../client/index.js';
+import { publishFrom } from '../../client/tickets/ticket-results.js';
+import { labelsHashOf, type PartHashes, partHashesOf } from '../../rules/trains/plan-hash.js';
 import {
   afterReport,
   IMPORT_REASON,
   publishedRecord,
   type SourceRecord,
-} from '../../../rules/trains/source-record.js';
+} from '../../rules/trains/source-record.js';
 
 export const partsOf = (plan: RunPlan): PartHashes => partHashesOf(publishFrom(plan));
 
