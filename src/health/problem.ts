@@ -74,6 +74,7 @@ export const PROBLEM_KINDS = [
   'source-settings',
   'timetable-note',
   'run-suspended',
+  'stops-skipped',
   'suspension-overdue',
   'search-failed',
   'orders-unattended',

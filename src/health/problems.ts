@@ -54,6 +54,7 @@ const NOTES: readonly string[] = [
   'room-misses-opening',
   'room-after-departure',
   'run-suspended',
+  'stops-skipped',
   'timetable-note',
   'fares-missing',
   'fares-differ',

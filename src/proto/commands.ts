@@ -176,6 +176,7 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   setBlock: { ...BY_RAILWAY, does: 'block and release seats' },
   suspend: { ...BY_RAILWAY, does: 'suspend and resume trains' },
   reportSource: { ...BY_RAILWAY, does: 'import timetables' },
+  skipStops: { ...BY_RAILWAY, does: 'report skipped stops' },
   resolveSource: { ...BY_RAILWAY, does: 'decide between a run and its timetable' },
   checked: {
     ...ON_RUN,

@@ -111,6 +111,20 @@ it('avoids a cancelled or closed train immediately, and finds a new one after a 
   expect(await trains()).toEqual(['G1 D9']);
 });
 
+it('changes at another station while a train is reported to skip one', async () => {
+  addFares(['vnp', 'shh'], ['shh', 'hgh']);
+  await publish(coast('K1'), ['VNP', 0], ['AOH', 90], ['SHH', 100]);
+  await publish(coast('K3'), ['AOH', 120], ['SHH', 130], ['HGH', 140]);
+  const changes = async (...stops: number[]): Promise<(string | undefined)[]> => {
+    await sim.railway.tickets.skipStops({ run: coast('K3'), baseVersion: 1, stops });
+    const { itineraries } = await search();
+    return itineraries.flatMap(({ legs }) =>
+      legs.filter(({ run }) => run.train === 'K3').map(({ from }) => from.station),
+    );
+  };
+  expect([await changes(0), await changes(1), await changes(2)]).toEqual([['SHH'], ['AOH'], []]);
+});
+
 it('changes at a later station if a train is full only before it', async () => {
   addFares(['vnp', 'shh'], ['shh', 'hgh']);
   await publish(coast('K1'), ['VNP', 0], ['AOH', 90], ['SHH', 100]);

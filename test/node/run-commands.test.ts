@@ -121,6 +121,24 @@ describe('run cancel', () => {
   });
 });
 
+describe('a skipped stop', () => {
+  it('is shown by a query and by the status, and can be put on sale by a person', async () => {
+    const skip = () =>
+      cluster.finish(shop.railkv.tickets.skipStops({ run: RUN, baseVersion: 1, stops: [0] }));
+    await skip();
+    await cluster.run(1_000);
+    expect((await railkv(`query ${JOURNEY}`)).out).toContain('stop skipped');
+    expect((await railkv(`${BUY} --no-price`)).err).toMatch(/reported not to call at.*railkv run resume/s);
+    const { problems } = await cluster.finish(askStatus(shop.railkv, {}));
+    expect(problems.find(({ kind }) => kind === 'stops-skipped')?.message).toContain('G1 on 2026-12-02');
+
+    expect((await railkv(`run resume ${TRAIN}`)).out).toContain('resumed G1');
+    await skip();
+    expect(await read()).toMatchObject({ liftedStops: [0] });
+    await paidOrder('a');
+  });
+});
+
 describe('a suspended run', () => {
   it('is shown everywhere, is refunded without a fee, and can be resumed by a person', async () => {
     shop.rules = {

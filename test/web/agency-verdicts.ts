@@ -43,7 +43,7 @@ export const COMMAND_VERDICTS = table({
   served: words('cancel refund getOutcome'),
   denied:
     words(`kvPut kvCompareAndSet kvTxn kvDecrement kvDelete kvDeletePage told paid openPayment unpaid moneyBack transfer review linked
-    extendHold publish setSale amend setRunning setBlock suspend checked undoCheck seal retire`),
+    extendHold publish setSale amend setRunning setBlock suspend skipStops reportSource resolveSource checked undoCheck seal retire`),
 });
 
 const operations = (text: string): string[] => text.split(',').map((each) => each.trim());

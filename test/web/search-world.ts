@@ -169,6 +169,11 @@ export class SearchWorld {
         });
       },
       'a suspension': (run) => tickets.suspendRun({ run, reason: 'storm' }),
+      'skipped stops': async (run) => {
+        const { stops, planVersion } = await tickets.run(run);
+        const skipped = [...stops.keys()].filter(() => this.#below(3) === 0);
+        await tickets.skipStops({ run, baseVersion: planVersion, stops: skipped });
+      },
       'a cancellation': (run) => tickets.cancelRun({ run, reason: 'snow' }),
       'new fares': async () => this.#setFares(),
       'a new train': ({ line }) => this.#publishTrain(line),

@@ -155,13 +155,13 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
 
 /** Returns the next step for an error's reason, with the cluster id filled in if the error provides it. */
 export function nextStepOf({ reason, metadata, message }: RailkvError): string {
-  const { clusterId, suspended, cause } = metadata;
+  const { clusterId, suspended, skipped, cause } = metadata;
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
   if (cause === 'recovery') return 'see the recovery procedure in docs/disasters.md#lost-quorum';
   if (metadata['weakerRead'] !== undefined)
     return 'check railkv status; or, with railkv kv get, kv scan or order, add --read stale to accept data that may be out of date';
-  if (suspended !== undefined)
-    return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
+  if ((suspended ?? skipped) !== undefined)
+    return 'choose another train; if the report is wrong, staff can resume it: railkv run resume --train TRAIN --date DATE';
   if (reason === 'UNREACHABLE' && wasRejectedByListener({ message, metadata })) return FREE_CONNECTIONS;
   if (reason !== 'SERVICES_AWAY' || clusterId === undefined) return NEXT_STEPS[reason];
   return `check the log of the services for connection errors; or start them with a test bank: ${tryServices(clusterId)}`;

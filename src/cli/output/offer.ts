@@ -53,6 +53,7 @@ export function seatsLeft(offer: Offer, name: string, nowMs: number, colours: Co
   const found = offer.classes.find((each) => each.class === name);
   if (found === undefined) return colours.dim('-');
   if (offer.suspension) return colours.red('suspended');
+  if (offer.skipsStop) return colours.red('stop skipped');
   if (hasDeparted(offer, nowMs)) return colours.dim('departed');
   if (offer.opensMs !== undefined && nowMs < offer.opensMs)
     return colours.yellow(`opens ${dateAndTime(offer.from.timezone ?? offer.timezone, offer.opensMs)}`);

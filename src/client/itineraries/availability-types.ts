@@ -95,6 +95,8 @@ export interface RunAvailability {
   readonly delays: RunDelays | undefined;
   /** Defined while the run is suspended. */
   readonly suspension: Offer['suspension'];
+  /** The indexes of the stops to and from which nothing is sold, if the train is reported to skip any. */
+  readonly skippedStops?: readonly number[] | undefined;
   /** The classes, each with the table of its free seats. The table is empty if all seats are free. */
   readonly classes: readonly {
     readonly class: string;

@@ -33,6 +33,7 @@ const runAvailabilityFrom = (run: pb.RunAvailability): RunAvailability => ({
   sale: run.sale ? { opensMs: run.sale.opensMs, closesBeforeS: run.sale.closesBeforeS } : undefined,
   delays: run.delays ? runDelaysFrom(run.delays) : undefined,
   suspension: suspensionFrom(run).suspension,
+  skippedStops: run.skippedStops.length > 0 ? run.skippedStops : undefined,
   classes: run.classes.map((each) => ({
     class: each.class,
     seatsTotal: each.seatsTotal,

@@ -182,8 +182,8 @@ export class LegCheck<Leg extends FaredOffer> {
 
   #avoid(offer: Offer): void {
     const { run, open, from, to } = offer;
-    // A longer ride may have the fare that this one lacks.
-    const exact = this.#isAvailable(offer, false);
+    // A longer ride may have the fare that this one lacks, or pass through the stop that the train skips.
+    const exact = offer.skipsStop ?? this.#isAvailable(offer, false);
     if (open || exact)
       this.#full.set(`${runCacheKey(run)} ${from.stop} ${to.stop}`, {
         run,
@@ -226,10 +226,10 @@ export class LegCheck<Leg extends FaredOffer> {
 
   /** A train whose sale has not opened yet counts as available, because a passenger can plan with it. */
   #isAvailable(
-    { open, opensMs = 0, suspension, classes, fares }: FaredOffer,
+    { open, opensMs = 0, suspension, skipsStop, classes, fares }: FaredOffer,
     needsFare = this.#needsFares,
   ): boolean {
-    const opensLater = suspension === undefined && opensMs > this.wanted.nowMs;
+    const opensLater = suspension === undefined && !skipsStop && opensMs > this.wanted.nowMs;
     return (
       (open || opensLater) &&
       classes.some(

@@ -90,7 +90,7 @@ export class RunReads {
    * @param options.cancelled Lists only the cancelled runs.
    * @param options.lastDates Lists only this many last dates of each of the line's groups.
    * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
-   * @param options.outdated Like `suspended`, but also lists the runs with `sourceChange` or `dayStartErrorMs`.
+   * @param options.outdated Like `suspended`, but also lists the runs with `sourceChange`, `skippedStops`, `liftedStops` or `dayStartErrorMs`.
    * @throws RailkvError LINE_NOT_FOUND.
    */
   async *runs(

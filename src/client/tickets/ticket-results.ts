@@ -65,6 +65,7 @@ export function offerFrom(offer: pb.TrainOffer, asOf: AsOf, nowMs: number): Offe
     ...(closesMs && { closesMs }),
     ...(offer.delay && { delay: journeyDelayFrom(offer.delay) }),
     ...suspensionFrom(offer),
+    ...(offer.skipsStop && { skipsStop: true }),
     ...(planVersion && { planVersion }),
     classes: offer.classes.map((each) => ({
       class: each.class,
@@ -212,6 +213,7 @@ export function runDetailFrom(response: pb.GetRunResponse): RunDetail {
     open: response.open,
     planVersion: response.planVersion,
     ...amendedRunFrom(response),
+    ...(response.skips && skipsFrom(response.skips)),
     ...(response.sourceRecord && sourceFrom(sourceRecordFrom(response.sourceRecord))),
     ...(response.delays && { delays: runDelaysFrom(response.delays) }),
     inventory: response.inventory.map(inventoryFrom),
@@ -219,6 +221,11 @@ export function runDetailFrom(response: pb.GetRunResponse): RunDetail {
     asOf: asOfFrom(response.asOf),
   };
 }
+
+const skipsFrom = ({ stops, lifted }: pb.Skips): Pick<RunDetail, 'skippedStops' | 'liftedStops'> => ({
+  ...(stops.length > 0 && { skippedStops: stops }),
+  ...(lifted.length > 0 && { liftedStops: lifted }),
+});
 
 function sourceFrom(sourceRecord: SourceRecord): Pick<RunDetail, 'sourceRecord' | 'sourceChange'> {
   const sourceChange = pendingChangeOf(sourceRecord);
@@ -295,6 +302,7 @@ export function runSummaryFrom(run: pb.RunSummary): RunSummary {
     ...(run.cancelled && { cancelled: true }),
     ...(run.suspended && { suspended: true }),
     ...(run.suspensionLifted && { suspensionLifted: true }),
+    ...(run.skips && skipsFrom(run.skips)),
     ...(sourceChange && { sourceChange }),
     ...(run.sourceState && { isAgreed: run.sourceState === pb.SourceState.SOURCE_STATE_AGREED }),
     ...(run.labelsHash && { labelsHash: run.labelsHash }),

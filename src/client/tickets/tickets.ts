@@ -229,6 +229,7 @@ export class Tickets extends TicketSales {
   /**
    * Ends a suspension. The sale resumes, and buyers are notified.
    * @param options.lift Overrules the source of the suspension: `suspendRun` has no effect until this is called without `lift`.
+   *   On a run that is not suspended, it puts the `skippedStops` on sale again.
    * @throws RailkvError RUN_NOT_FOUND or RUN_CANCELLED.
    */
   async resumeRun(
@@ -237,6 +238,21 @@ export class Tickets extends TicketSales {
   ): Promise<Replayable> {
     const { ACTION_LIFT, ACTION_RESUME } = pb.Suspend.Action;
     return await this.#suspend(run, { action: options.lift ? ACTION_LIFT : ACTION_RESUME }, options);
+  }
+
+  /**
+   * Reports the indexes of all stops that a run skips, which stops the sale to and from them. The role is `railway`.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, PLAN_CHANGED, or VERSION_TOO_OLD below cluster level 33.
+   * @internal
+   */
+  async skipStops(
+    report: { readonly run: RunKey; readonly baseVersion: number; readonly stops: readonly number[] },
+    options: CommandOptions = {},
+  ): Promise<Replayable> {
+    const { run, baseVersion, stops } = report;
+    const { line, train, date } = run;
+    const skipStops = { run: { line, train, date }, baseVersion, stops: [...stops] };
+    return await this.commands.execute(runSubject(run), { skipStops }, options, NO_RESULT);
   }
 
   /**

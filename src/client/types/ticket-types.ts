@@ -100,6 +100,8 @@ export interface Offer {
   readonly delay?: JourneyDelay;
   /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
   readonly suspension?: Suspension;
+  /** Present while the train is reported to skip the boarding or the alighting stop. `open` is then false. */
+  readonly skipsStop?: true;
   /** The name to show to passengers, if it is not `run.train`: `D6` for the run `D6/t2`. */
   readonly trainName?: string;
   /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
@@ -467,6 +469,10 @@ export interface RunDetail extends RunPlan {
   readonly sourceRecord?: SourceRecord;
   /** Present if a person has lifted a suspension that its source has not taken back. */
   readonly suspensionLifted?: true;
+  /** The indexes of the stops to and from which nothing is sold, because a realtime feed reports that the train skips them. */
+  readonly skippedStops?: readonly number[];
+  /** The indexes of such stops that a person has put on sale again. */
+  readonly liftedStops?: readonly number[];
   /** The seat counts of each class. */
   readonly inventory: readonly ClassInventory[];
   /** How fresh this data is. */
@@ -522,6 +528,10 @@ export interface RunSummary {
   readonly dayStartErrorMs?: number;
   /** Present if a person has lifted a suspension that its source has not taken back. */
   readonly suspensionLifted?: true;
+  /** The indexes of the stops to and from which nothing is sold, because a realtime feed reports that the train skips them. */
+  readonly skippedStops?: readonly number[];
+  /** The indexes of such stops that a person has put on sale again. */
+  readonly liftedStops?: readonly number[];
   /**
    * Present only if the listing asked for it and the run has no orders.
    * @internal

@@ -140,7 +140,9 @@ function detailOf({
   undoCheck,
   reportSource,
   resolveSource,
+  skipStops,
 }: pb.Command): string {
+  if (skipStops) return ` stops [${skipStops.stops.slice(0, 20).join()}]`;
   if (reportSource) return ` ${reportSource.plan ? 'in' : 'missing from'} ${reportSource.source}`;
   if (resolveSource) return resolveSource.keepRun ? ' kept' : ' left to its source';
   if (undoCheck) return ` of ${undoCheck.buyer}: ${undoCheck.reason}`;

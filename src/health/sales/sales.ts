@@ -134,6 +134,7 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
   kind === 'nothing-on-sale' ||
   kind === 'window-short' ||
   kind === 'run-suspended' ||
+  kind === 'stops-skipped' ||
   kind === 'timetable-note' ||
   kind === 'room-misses-opening' ||
   kind === 'room-after-departure';

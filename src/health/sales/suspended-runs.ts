@@ -1,4 +1,4 @@
-/** Finds the runs that wait for a decision or an import, and reports those whose cancellation is neither confirmed nor taken back. */
+/** Finds the runs that wait for a decision or an import, and reports those whose cancellation or skipped stop is neither confirmed nor taken back. */
 import type { CallOptions, Line, RailkvClient, RunSummary } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
@@ -13,7 +13,7 @@ const OVERDUE_MS = 3_600_000;
 const READS_IN_FLIGHT = 16;
 const NAMED_MAX = 5;
 
-/** Returns the runs that are suspended or contradict their timetable or time zone. @throws RailkvError if a read fails. */
+/** Returns the runs that are suspended, skip stops, or contradict their timetable or time zone. @throws RailkvError if a read fails. */
 export async function findUnsettled(
   client: RailkvClient,
   lines: readonly Line[],
@@ -22,7 +22,7 @@ export async function findUnsettled(
   const found: RunSummary[] = [];
   await inParallel(lines, READS_IN_FLIGHT, async ({ line }) => {
     for await (const run of client.tickets.runs(line, { ...call, outdated: true }))
-      if (run.suspended || run.sourceChange || run.dayStartErrorMs) found.push(run);
+      if (run.suspended || run.skippedStops || run.sourceChange || run.dayStartErrorMs) found.push(run);
   });
   return found.sort((a, b) => a.departureMs - b.departureMs || compareText(a.run.train, b.run.train));
 }
@@ -43,8 +43,24 @@ export function suspensionProblems(unsettled: readonly RunSummary[], nowMs: numb
       runs.filter((run) => !isOverdue(run)),
       'because of an unconfirmed cancellation',
     ),
+    ...skipProblem(unsettled.filter((run) => run.skippedStops && !isOverdue(run))),
   ];
 }
+
+function skipProblem(runs: readonly RunSummary[]): Problem[] {
+  return runs.slice(0, 1).map((first) => ({
+    kind: 'stops-skipped',
+    subject: 'timetable',
+    message: `the realtime feed reports skipped stops for ${plural(runs.length, 'train')}, so no ticket is sold to or from them: ${nameRuns(runs)}`,
+    next: `to refund the passengers of a stop: railkv run amend ${flagsOf(first)}${otherDayOf(first)} --drop STATION --reason REASON; if the train calls there: railkv run resume ${flagsOf(first)}`,
+  }));
+}
+
+const flagsOf = ({ run }: RunSummary): string =>
+  `--train ${shellWord(run.train)} --date ${run.date} --line ${shellWord(run.line)}`;
+
+const otherDayOf = ({ run, fromTimezone = 'UTC', departureMs }: RunSummary): string =>
+  dateIn(fromTimezone, departureMs) === run.date ? '' : ' --other-day';
 
 export function nameRuns(runs: readonly RunSummary[]): string {
   const names = runs.slice(0, NAMED_MAX).map(({ run }) => `${run.train} on ${run.date}`);
@@ -53,9 +69,7 @@ export function nameRuns(runs: readonly RunSummary[]): string {
 
 function problemOf(kind: Problem['kind'], runs: readonly RunSummary[], why: string): Problem[] {
   if (runs[0] === undefined) return [];
-  const { run: first, fromTimezone = 'UTC', departureMs } = runs[0];
-  const otherDay = dateIn(fromTimezone, departureMs) === first.date ? '' : ' --other-day';
-  const flags = `--train ${shellWord(first.train)} --date ${first.date} --line ${shellWord(first.line)}`;
+  const [flags, otherDay] = [flagsOf(runs[0]), otherDayOf(runs[0])];
   return [
     {
       kind,

@@ -127,6 +127,12 @@ export const BREAKS = {
     gain: 'A misspelt name sells no longer train, and opens no sale early. Case and accents are ignored.',
     step: 'Before the upgrade, run `railkv timetable import --dry-run` of 0.11 with your options and `--cluster`, and correct or remove the names that it lists.',
   },
+  'realtime-stops-sales': {
+    title:
+      '`timetable follow --realtime` suspends every cancelled train, also without `--amend` and above the limit of 5 %. From level 33, it stops the sale at a skipped stop, and drops the stop without `--amend` if no order ends.',
+    gain: 'No ticket is sold for a train or a stop that the railway reports as cancelled.',
+    step: 'Check that your feed cancels only trains that do not run, because their buyers are notified. `railkv run resume` overrules it.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

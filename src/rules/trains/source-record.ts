@@ -31,7 +31,7 @@ export interface SourceRecord {
   readonly stops: SourcePart;
   readonly coaches: SourcePart;
   readonly labelsHash: string;
-  /** Rises whenever a pending change begins, changes or ends. */
+  /** Rises whenever a pending change begins, changes or ends, and whenever the run's skipped stops change. */
   readonly revision: number;
 }
 

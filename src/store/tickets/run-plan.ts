@@ -297,6 +297,13 @@ export class RunPlan {
     return indexes;
   }
 
+  /** Like `indexesIn`, but it matches the stations if this version has reordered or replaced the stops. */
+  matchesIn(earlier: RunPlan): number[] {
+    return this.continues(earlier)
+      ? this.indexesIn(earlier)
+      : this.stops.map(({ station }) => earlier.stops.findIndex((stop) => stop.station === station));
+  }
+
   /** Whether this version has exactly the stops of an earlier one, plus inserted stops. Only a run without orders can get others. */
   continues({ stops, version }: RunPlan): boolean {
     return (

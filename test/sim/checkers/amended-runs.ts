@@ -5,6 +5,7 @@
  * - AmendedSeats: no seat has two owners, the free seats are those of the present coaches without an owner, and after a pass every live
  *   ticket has a seat of those coaches and a journey that is served.
  * - SuspendedSellsNothing: a suspended run accepts no purchase and no confirmation.
+ * - SkippedSellsNothing: a run accepts no purchase to or from a stop that it is reported to skip.
  * - WholeFareBack: all money that a withdrawn order received is refunded, exactly once.
  */
 import type { pb } from '../../../src/proto/index.js';
@@ -72,6 +73,9 @@ export class AmendedRuns implements CanonListener {
     if (command.suspend) plan?.suspend(command.suspend, nowMs);
     if (plan?.suspendedSince !== undefined && (command.purchase ?? command.confirm))
       this.fail('SuspendedSellsNothing', `${answer.order?.reference} was sold while its run is suspended`);
+    if (command.skipStops) plan?.skip(command.skipStops.stops ?? []);
+    if (command.purchase && plan?.skipsAnEnd(command.purchase.fromStop ?? 0, command.purchase.toStop ?? 0))
+      this.fail('SkippedSellsNothing', `${answer.order?.reference} was sold for a stop that its run skips`);
     if (plan === undefined || plan.version === 1) return;
     this.#unchecked.add(name);
     const { order } = answer;

@@ -360,7 +360,16 @@ export function runOf(command: pb.Command.$Properties): pb.RunKey.$Properties | 
   const { publish: plan, setSale, amend, purchase, confirm, cancel, refund, getOutcome } = command;
   const order = (confirm ?? command.extendHold ?? cancel ?? refund ?? reportOf(command))?.order;
   return (
-    (plan ?? setSale ?? amend ?? command.suspend ?? command.setRunning ?? purchase ?? order ?? getOutcome)
-      ?.run ?? undefined
+    (
+      plan ??
+      setSale ??
+      amend ??
+      command.suspend ??
+      command.skipStops ??
+      command.setRunning ??
+      purchase ??
+      order ??
+      getOutcome
+    )?.run ?? undefined
   );
 }

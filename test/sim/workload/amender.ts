@@ -78,6 +78,11 @@ export class Amender extends Actor {
           { stops: stops.map(() => ({ arrivalS: delayS, departureS: delayS })) },
           OPTIONS,
         ),
+      () =>
+        tickets.skipStops(
+          { run, baseVersion: planVersion, stops: [...stops.keys()].filter(() => random.chance(0.2)) },
+          OPTIONS,
+        ),
       () => tickets.backdate({ run, version: random.between(2, planVersion + 1), sinceMs }, OPTIONS),
     ])();
   }

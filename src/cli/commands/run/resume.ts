@@ -1,4 +1,4 @@
-/** `railkv run resume`: lifts the suspension of a run that a realtime feed reports as cancelled. */
+/** `railkv run resume`: overrules a realtime feed that reports a run as cancelled, or some of its stops as skipped. */
 import type { Command } from '@commander-js/extra-typings';
 import { addExamples, type Cli } from '../../cli.js';
 import { checkDate } from '../../dates.js';
@@ -12,12 +12,14 @@ export function addResume(parent: Command, cli: Cli): void {
   const command = runOptions(
     parent
       .command('resume')
-      .description('Lift the suspension of a train that a realtime feed wrongly reports as cancelled.'),
+      .description(
+        'Sell a train again that a realtime feed wrongly reports as cancelled or as skipping stops.',
+      ),
   );
   addExamples(
     command,
     ['railkv run resume --train G1 --date today'],
-    'The sale resumes, and the passengers are notified. The feed cannot suspend or cancel the train again until it has shown\nthe train as running. To confirm the cancellation instead, use "railkv run cancel". "railkv status" lists suspended trains.',
+    'The sale resumes, and the passengers are notified. The feed cannot suspend or cancel the train again until it has shown\nthe train as running. To confirm the cancellation instead, use "railkv run cancel". "railkv status" lists suspended trains.\nOn a train that is not suspended, the command puts the skipped stops on sale, and notifies no passenger.',
   );
   clusterOptions(timezoneOption(command)).action((values) =>
     cli.run(command, 'changes', (invocation) => resume(values, invocation)),
@@ -30,8 +32,12 @@ async function resume(values: RunFlags, invocation: Invocation): Promise<Result>
   const { run, title: name, json } = await findRun(client, values, invocation);
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
   if (detail.cancelled) throw alreadyCancelled(detail);
-  if (detail.suspension === undefined)
+  if (detail.suspension === undefined && detail.skippedStops === undefined)
     return { human: `${name} is not suspended: nothing was changed\n`, json: { ...json, resumed: false } };
   await client.tickets.resumeRun(run, { ...invocation.call, lift: true });
-  return { human: `resumed ${name}\n`, json: { ...json, resumed: true } };
+  const skipped = detail.skippedStops?.map((stop) => detail.stops[stop]?.name).join(', ');
+  const stops = detail.suspension
+    ? `, except at its skipped stops: repeat the command if it calls at ${skipped}`
+    : ` at ${skipped}`;
+  return { human: `resumed ${name}${skipped ? stops : ''}\n`, json: { ...json, resumed: true } };
 }

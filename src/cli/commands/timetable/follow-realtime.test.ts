@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import type { DelayReport, RunKey } from '../../../client/index.js';
 import { planOf, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import type { Invocation } from '../../invocation.js';
-import { fakeClient } from '../../testing/fakes.js';
+import { each, fakeClient } from '../../testing/fakes.js';
 import { followRealtime } from './follow-realtime.js';
 
 /** The night train that started on 1 December is still on its way. */
@@ -23,6 +23,7 @@ async function poll(feedMs: number, afterFirst?: (path: string) => void) {
   const reports: string[] = [];
   const tickets = {
     lines: async () => [],
+    runs: () => each([]),
     run: ({ train, date }: RunKey) =>
       Promise.resolve(runs.find(({ run }) => run.train === train && run.date === date)),
     setDelays: ({ train, date }: RunKey, { stops }: DelayReport) =>

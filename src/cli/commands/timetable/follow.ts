@@ -46,8 +46,10 @@ With an opening time, the sale of a date opens N days before the departure. Sale
 A run that the feed changes or drops goes off sale. Its change is applied once it has been in the feed for 30 minutes. Cancelling
 a run, ending an order or taking a passenger's seat needs --amend. If that concerns more than 5 % of a day's runs, they stay off
 sale until a person confirms with railkv timetable import --amend.
-The cancellations and skipped stops of a realtime feed need --amend too, and have the same limit. A skipped stop has the same waiting
-time. A cancelled train is suspended immediately, and refunded 30 minutes after its last arrival unless the feed takes that back.`;
+A realtime feed stops the sale of a cancelled train or a skipped stop immediately, until it takes that back. The stop is dropped after
+30 minutes, and the train is cancelled 30 minutes after its last arrival. Refunds need --amend here too, and have the same limit.
+A realtime feed must be a protobuf FULL_DATASET of at most 32 MiB that arrives within 20 seconds. The file of --realtime-header is
+read for each poll, so you can replace a key without a restart. No credentials are printed, or follow a redirect to another origin.`;
 
 export function addFollow(timetable: Command, cli: Cli) {
   const own = timetable
@@ -71,7 +73,7 @@ export function addFollow(timetable: Command, cli: Cli) {
     )
     .option(
       '--cancel-early',
-      'refund a train once the realtime feed has cancelled it for 30 minutes, without suspending it first',
+      'refund a train once the realtime feed has cancelled it for 30 minutes, although it may run after all',
     );
   const command = clusterOptions(publishOptions(feedOptions(own)), '--caller <caller>');
   addExamples(

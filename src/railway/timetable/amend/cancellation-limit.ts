@@ -57,7 +57,7 @@ async function hasLosses(tickets: Tickets, { run, planVersion }: RunSummary): Pr
   return !stops.every(isServed) || (effects !== undefined && harmsOrders(effects));
 }
 
-const harmsOrders = ({ withdrawn, reseated }: AmendmentEffects): boolean =>
+export const harmsOrders = ({ withdrawn, reseated }: AmendmentEffects): boolean =>
   withdrawn.orders + reseated.orders > 0;
 
 /**

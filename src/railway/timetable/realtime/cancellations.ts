@@ -7,9 +7,7 @@
  * gap. Only a person cancels such a run, because its other passengers travel.
  */
 
-import type { RunDetail, RunKey, StopTime } from '../../../client/index.js';
-import { inParallel } from '../../../env/in-parallel.js';
-import { RailkvError } from '../../../proto/errors.js';
+import type { RunDetail, RunKey, RunSummary, StopTime } from '../../../client/index.js';
 import { beforeStartMs, expectedAt } from '../../../rules/trains/expected-times.js';
 import { runPath } from '../../../rules/trains/run-path.js';
 import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
@@ -21,9 +19,6 @@ import type { RunChange, Tickets } from './run-updates.js';
 const AFTER_ARRIVAL_MS = 30 * 60_000;
 /** A feed drops a trip when it is over, so a snapshot from this long before the arrival counts as its last word. */
 const LAST_WORD_MS = 5 * 60_000;
-/** How often the suspended runs are listed, to find those that another follower or an earlier process has suspended. */
-const LIST_EVERY_MS = 5 * 60_000;
-const CONCURRENCY = 8;
 /** The reason that passengers are given. */
 const CANCELLED_REASON = 'The railway has cancelled this train';
 /** It is stored with the run, and marks the suspension as the feed's, so it must not be reworded. */
@@ -31,7 +26,8 @@ const SUSPENDED_REASON = "The railway's realtime information lists this train as
 /** The start of the reason for a gap. It is stored with the run, and marks the suspension as one for a gap, so it must not be reworded. */
 const GAP_REASON = 'The train is cancelled only from ';
 
-const isForGap = ({ suspension }: RunDetail): boolean => suspension?.reason.startsWith(GAP_REASON) === true;
+export const isForGap = ({ suspension }: RunDetail): boolean =>
+  suspension?.reason.startsWith(GAP_REASON) === true;
 
 export const isSuspendedByPerson = (run: RunDetail): boolean =>
   run.suspension !== undefined && run.suspension.reason !== SUSPENDED_REASON && !isForGap(run);
@@ -65,6 +61,7 @@ function provenMs(run: RunDetail, reportedMs: number): number {
 
 export const cancellation = (tickets: Tickets, run: RunDetail): RunChange => ({
   change: 'cancelled',
+  refunds: true,
   send: () =>
     tickets.cancelRun({
       run: run.run,
@@ -79,7 +76,6 @@ export class PendingCancellations {
   readonly #pending = new Map<string, Pending>();
   /** The time of the latest snapshot that cancelled each pending run. A new process does not know it. */
   readonly #seenMs = new Map<string, number>();
-  #listedMs = Number.NEGATIVE_INFINITY;
 
   /** The runs that await their cancellation, whether or not the feed still lists them. */
   get runs(): RunKey[] {
@@ -102,19 +98,10 @@ export class PendingCancellations {
         this.#seenMs.set(runPath(planned.run), atMs);
   }
 
-  /** Reads the suspended runs of the feed's lines from the cluster, unless that was done recently. */
-  async refresh(tickets: Tickets, lines: Iterable<string>, monotonicMs: number): Promise<void> {
-    if (monotonicMs - this.#listedMs < LIST_EVERY_MS) return;
-    await inParallel(lines, CONCURRENCY, async (line) => {
-      try {
-        const listed = tickets.runs(line, { suspended: true, read: 'linearizable' });
-        for await (const { run, suspensionLifted } of listed)
-          this.#pending.set(runPath(run), { run, isLifted: suspensionLifted === true });
-      } catch (error) {
-        if (!(error instanceof RailkvError && error.reason === 'LINE_NOT_FOUND')) throw error;
-      }
-    });
-    this.#listedMs = monotonicMs;
+  /** Takes over a run that the cluster lists, if it is suspended or its suspension is lifted. */
+  adopt({ run, suspended, suspensionLifted }: RunSummary): void {
+    if (suspended ?? suspensionLifted)
+      this.#pending.set(runPath(run), { run, isLifted: suspensionLifted === true });
   }
 
   /** Ends the suspension of a run that the feed shows as running. @returns whether the run was suspended */
@@ -142,7 +129,7 @@ export class PendingCancellations {
       await tickets.suspendRun({ run: run.run, reason, sinceMs: run.dayStartMs + 1000 * from.departureS });
       this.#pending.set(runPath(run.run), { run: run.run });
     };
-    return isCrossed ? { change: 'suspended', send } : undefined;
+    return isCrossed ? { change: 'suspended', refunds: false, send } : undefined;
   }
 
   /**
@@ -175,6 +162,6 @@ export class PendingCancellations {
       await tickets.suspendRun({ run: key, reason: SUSPENDED_REASON, sinceMs: effectiveMs(run) });
       this.#pending.set(name, { run: key });
     };
-    return { change: 'suspended', send };
+    return { change: 'suspended', refunds: false, send };
   }
 }

@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import bindings, { type transit_realtime as rt } from 'gtfs-realtime-bindings';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Amended, RunDetail, RunKey, RunSummary } from '../../../client/index.js';
+import type { Amended, AmendmentPreview, RunDetail, RunKey, RunSummary } from '../../../client/index.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { runPath } from '../../../rules/trains/run-path.js';
 import { planOf, stopTimes } from '../testing/feeds.js';
@@ -55,6 +55,8 @@ const trip = (
 const cancelled = (at: number) => trip(at, {}, { scheduleRelationship: 3 });
 const stopping = (...stopTimeUpdate: rt.TripUpdate.IStopTimeUpdate[]) => trip(0, { stopTimeUpdate });
 
+const changes = ({ applied }: RealtimeRound): string[] => applied.map(({ change }) => change);
+
 class Railway {
   nowMs = START_MS;
   writes = 0;
@@ -66,6 +68,11 @@ class Railway {
   follower: RealtimeFollower;
 
   isHeld = false;
+  /** The number of orders that dropping a stop ends. */
+  orders = 1;
+  isAtLevel33 = true;
+  /** The condition of the latest amendment. */
+  sourceRevision: number | undefined;
 
   constructor(private readonly cancelsEarly = false) {
     this.follower = this.start();
@@ -89,9 +96,15 @@ class Railway {
     },
     runs: (_, options) =>
       Readable.from(
-        [...this.runs.values()].filter(({ run, suspension }) =>
-          options?.suspended ? suspension : run.date === options?.date,
-        ),
+        [...this.runs.values()]
+          .filter(({ run, suspension, skippedStops }) =>
+            options?.outdated ? (suspension ?? skippedStops) : run.date === options?.date,
+          )
+          .map((run) => ({
+            ...run,
+            planVersion: run.planVersion > 1 ? run.planVersion : undefined,
+            suspended: run.suspension && true,
+          })),
       ) as AsyncIterable<RunSummary>,
     setDelays: (run, report) => this.#change(run, { delays: { asOfMs: 0, ...report } }),
     cancelRun: ({ run, sinceMs }) => {
@@ -102,9 +115,17 @@ class Railway {
       return await this.#change(run, { suspension: { reason, sinceMs, atMs: this.nowMs } });
     },
     resumeRun: (run) => this.#change(run, { suspension: undefined, suspensionLifted: undefined }),
-    amend: ({ run, stops = [], sinceMs }) => {
+    skipStops: async ({ run, stops }) => {
+      if (!this.isAtLevel33) throw new RailkvError('VERSION_TOO_OLD', 'needs level 33');
+      const sourceRecord = { revision: this.writes + 1 };
+      return await this.#change(run, { skippedStops: stops.length > 0 ? stops : undefined, sourceRecord });
+    },
+    previewAmend: () =>
+      Promise.resolve({ withdrawn: { orders: this.orders }, reseated: { orders: 0 } } as AmendmentPreview),
+    amend: ({ run, stops = [], sinceMs, sourceRevision }) => {
       this.sinceMs = sinceMs;
-      return this.#change(run, { stops, planVersion: 2 });
+      this.sourceRevision = sourceRevision;
+      return this.#change(run, { stops, planVersion: 2, skippedStops: undefined });
     },
   };
 
@@ -130,6 +151,10 @@ class Railway {
     for (let at = 0; at < times; at += 1)
       last = await this.poll(updates, atMs).catch(({ message }: Error) => message);
     return last;
+  }
+
+  get cancelled(): number {
+    return [...this.runs.values()].filter((run) => run.cancelled).length;
   }
 
   get first(): RunDetail {
@@ -252,13 +277,12 @@ describe('a skipped stop, or a cancellation that is applied early', () => {
     const railway = new Railway(true);
     const updates = [stopping({ stopSequence: 5, scheduleRelationship: 1 }), cancelled(1)];
     expect(await railway.repeat(30, updates)).toMatchObject({ waiting: 2, applied: [] });
-    expect((await railway.poll(updates)).applied.map(({ run, change }) => `${run.train} ${change}`)).toEqual([
-      'ICE0 stops dropped',
-      'ICE1 cancelled',
-    ]);
+    expect(
+      (await railway.poll(updates)).applied.map(({ run, change }) => `${run.train} ${change}`).sort(),
+    ).toEqual(['ICE0 stops dropped', 'ICE1 cancelled']);
     expect(railway.first.stops[1]).toMatchObject({ boarding: 'none', alighting: 'none' });
     await railway.repeat(5, updates);
-    expect(railway.writes).toBe(2);
+    expect(railway.writes).toBe(4);
   });
 
   it.each<[string, (railway: Railway) => Promise<unknown>]>([
@@ -272,7 +296,7 @@ describe('a skipped stop, or a cancellation that is applied early', () => {
     await railway.repeat(30, [cancelled(0)]);
     await interrupt(railway);
     await railway.repeat(30, [cancelled(0)]);
-    expect(railway.writes).toBe(0);
+    expect(railway.cancelled).toBe(0);
     await railway.poll([cancelled(0)]);
     expect(railway.first.cancelled).toBe(true);
   });
@@ -281,18 +305,18 @@ describe('a skipped stop, or a cancellation that is applied early', () => {
     const railway = new Railway(true);
     await railway.repeat(29, [cancelled(0)]);
     expect(await railway.repeat(60, [cancelled(0)], railway.nowMs)).toMatch(/timestamp is .* old/);
-    expect(railway.writes).toBe(0);
+    expect(railway.cancelled).toBe(0);
   });
 
   it("waits for a person above 5 % of the day's runs, also across a restart", async () => {
     const railway = new Railway(true);
     const held = { heldDays: [{ date: '2026-12-01', lost: 3, published: 40 }] };
     expect(await railway.repeat(40, [0, 1, 2].map(cancelled))).toMatchObject(held);
-    expect(railway.writes).toBe(0);
-    await railway.poll([0, 1].map(cancelled));
+    expect(railway.cancelled).toBe(0);
+    await railway.poll([...[0, 1].map(cancelled), trip(2)]);
     railway.follower = railway.start();
     expect(await railway.repeat(40, [cancelled(2)])).toMatchObject(held);
-    expect(railway.writes).toBe(2);
+    expect(railway.cancelled).toBe(2);
   });
 
   it('is only reported unless amendments are allowed', async () => {
@@ -301,7 +325,69 @@ describe('a skipped stop, or a cancellation that is applied early', () => {
     expect(await railway.repeat(40, [cancelled(0)])).toMatchObject({
       heldDays: [{ runs: [{ train: 'ICE0' }] }],
     });
-    expect(railway.writes).toBe(0);
+    expect(railway.cancelled).toBe(0);
+  });
+
+  it('keeps the cancelled run suspended while it waits', async () => {
+    const railway = new Railway(true);
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
+  });
+});
+
+describe('a skipped stop', () => {
+  const skipping = (at: number) =>
+    trip(at, { stopTimeUpdate: [{ stopSequence: 5, scheduleRelationship: 1 }] });
+  const withoutAmend = (fields: Partial<Railway> = {}): Railway => {
+    const railway = Object.assign(new Railway(), fields);
+    railway.follower = railway.start(false);
+    return railway;
+  };
+
+  it('is off sale immediately, and until the feed takes it back, also after a restart', async () => {
+    const railway = withoutAmend();
+    expect(changes(await railway.poll([skipping(0)]))).toEqual(['stops off sale']);
+    await railway.poll([skipping(0)]);
+    await railway.poll([]);
+    expect([railway.first.skippedStops, railway.writes]).toEqual([[1], 1]);
+    railway.follower = railway.start(false);
+    expect(changes(await railway.poll([trip(0)]))).toEqual(['stops on sale']);
+    expect(railway.first.skippedStops).toBeUndefined();
+  });
+
+  it('stays off sale while the feed omits its trip of a through train', async () => {
+    const railway = withoutAmend();
+    expect(changes(await railway.poll([trip(50), cancelled(52)]))).toEqual(['stops off sale']);
+    expect(changes(await railway.poll([trip(50)]))).toEqual([]);
+    expect(changes(await railway.poll([trip(52)]))).toEqual(['stops on sale']);
+  });
+
+  it('is dropped after 30 minutes without --amend and above the limit, on the condition that no order ends', async () => {
+    const railway = withoutAmend({ orders: 0 });
+    const updates = [0, 1, 2].map(skipping);
+    expect(await railway.repeat(30, updates)).toMatchObject({ waiting: 3 });
+    expect(changes(await railway.poll(updates))).toEqual(updates.map(() => 'stops dropped'));
+    expect(railway.sourceRevision).toBe(3);
+  });
+
+  it.each<[string, Partial<Railway>, number]>([
+    ['an order would end', {}, 1],
+    ['the cluster is below level 33', { orders: 0, isAtLevel33: false }, 0],
+  ])('is dropped only with --amend if %s', async (_, fields, writes) => {
+    const railway = withoutAmend(fields);
+    expect(await railway.repeat(40, [skipping(0)])).toMatchObject({ heldDays: [{ lost: 1 }], failed: [] });
+    expect(railway.writes).toBe(writes);
+    railway.follower = railway.start();
+    await railway.repeat(31, [skipping(0)]);
+    expect([railway.first.stops[1]?.boarding, railway.sourceRevision]).toEqual(['none', undefined]);
+  });
+
+  it('is not dropped after a restore, or once a person has lifted it', async () => {
+    const held = withoutAmend({ orders: 0, isHeld: true });
+    expect(await held.repeat(40, [skipping(0)])).toMatchObject({ heldByRestore: [held.first.run] });
+    const lifted = new Railway();
+    lifted.runs.set(runPath(lifted.first.run), { ...lifted.first, liftedStops: [1] });
+    await lifted.repeat(40, [skipping(0)]);
+    expect([held.writes, lifted.writes]).toEqual([1, 0]);
   });
 });
 
@@ -322,7 +408,6 @@ describe('a change of platform', () => {
 describe('a cancellation', () => {
   const DEPARTURE_MS = START_MS + 60 * MINUTE;
   const CONFIRMED_MS = START_MS + 330 * MINUTE;
-  const changes = ({ applied }: RealtimeRound): string[] => applied.map(({ change }) => change);
 
   it('suspends the run, and the run resumes when the feed takes it back, also after a restart', async () => {
     const railway = new Railway();
@@ -422,12 +507,19 @@ describe('a cancellation', () => {
     expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
   });
 
-  it("suspends no run above 5 % of the day's runs", async () => {
+  it.each([
+    ['without --amend', false, [0]],
+    ["above 5 % of the day's runs", true, [0, 1, 2, 3]],
+  ])('suspends the run, and refunds no passenger, %s', async (_, amends, trips) => {
     const railway = new Railway();
-    expect(await railway.poll([0, 1, 2].map(cancelled))).toMatchObject({
-      heldDays: [{ lost: 3 }],
+    railway.follower = railway.start(amends);
+    expect(changes(await railway.poll(trips.map(cancelled)))).toEqual(trips.map(() => 'suspended'));
+    railway.nowMs = CONFIRMED_MS;
+    expect(await railway.poll(trips.map(cancelled))).toMatchObject({
+      heldDays: [{ lost: trips.length }],
       applied: [],
     });
+    expect(changes(await railway.poll([trip(0)]))).toEqual(['resumed']);
   });
 });
 
@@ -502,7 +594,7 @@ describe('a cancelled trip in the middle of a through train', () => {
     const railway = new Railway();
     await railway.repeat(40, [cancelled(50), cancelled(51)]);
     await railway.poll([cancelled(51), trip(52)]);
-    expect([through(railway).suspension, railway.writes]).toEqual([undefined, 1]);
+    expect([through(railway).suspension, railway.writes]).toEqual([undefined, 2]);
   });
 });
 

@@ -1,7 +1,8 @@
 /**
- * Applies the snapshots of a GTFS-Realtime feed to the cluster. Delays are applied immediately, because they can be corrected. A
- * skipped stop refunds passengers, so it is applied only after a waiting time, and a cancellation has two stages (cancellations.ts).
- * Both are subject to the limit on cancelled runs per day that applies to timetable imports (amend/cancellation-limit.ts).
+ * Applies the snapshots of a GTFS-Realtime feed to the cluster. Every change that can be taken back is applied immediately: a delay, the
+ * suspension of a cancelled run (cancellations.ts), and the stop of the sale at a skipped stop. Dropping that stop and cancelling the run
+ * cannot, so they have a waiting time. If they refund passengers, they also need `--amend`, and are subject to the limit on cancelled
+ * runs per day that applies to timetable imports (amend/cancellation-limit.ts).
  */
 
 import type { RunKey, RunSummary } from '../../../client/index.js';
@@ -13,15 +14,17 @@ import { runPath } from '../../../rules/trains/run-path.js';
 import { formatElapsed } from '../../../text/format.js';
 import { countLosses, type DayLosses, exceedsLimit } from '../amend/cancellation-limit.js';
 import { TimetableError } from '../finding.js';
-import { cancellation, isSuspendedByPerson, PendingCancellations } from './cancellations.js';
+import { cancellation, isForGap, isSuspendedByPerson, PendingCancellations } from './cancellations.js';
 import { DisruptionAges, type DueDisruptions, disruptionsOf } from './disruption-ages.js';
 import type { RunState, TripIndex } from './run-states.js';
-import { droppingStops, type RunChange, type Tickets, updateDelays } from './run-updates.js';
+import { droppingStops, type RunChange, type Tickets, updateDelays, updateSkips } from './run-updates.js';
 import type { FeedSnapshot } from './trip-updates.js';
 
 const AGE_MS_MAX = 5 * 60_000;
 const AHEAD_MS_MAX = 60_000;
 const CONCURRENCY = 8;
+/** How often the cluster is asked for the suspensions and skipped stops that another follower or an earlier process has reported. */
+const LIST_EVERY_MS = 5 * 60_000;
 
 /** The refusals that concern one run. Any other error ends the round, because the remaining runs would fail too. */
 const RUN_REASONS: ReadonlySet<string> = new Set([
@@ -44,8 +47,11 @@ export interface RealtimeRound {
   delays: number;
   /** The number of runs with a cancellation or a skipped stop whose waiting time is not over. */
   waiting: number;
-  readonly applied: { readonly run: RunKey; readonly change: RunChange['change'] | 'resumed' }[];
-  /** The dates on which nothing is cancelled or dropped, because a person has to decide, with the runs that are affected. */
+  readonly applied: {
+    readonly run: RunKey;
+    readonly change: RunChange['change'] | 'resumed' | 'stops off sale' | 'stops on sale';
+  }[];
+  /** The dates on which no passenger is refunded, because a person has to decide, with the runs that are affected. */
   readonly heldDays: (DayLosses & { readonly runs: readonly RunKey[] })[];
   /** The runs that would be cancelled or lose stops. It is present from a restore until `railkv timetable release`. */
   readonly heldByRestore?: RunKey[];
@@ -63,11 +69,14 @@ export class RealtimeFollower {
    */
   #sent = new Map<string, { readonly delays: string; readonly stopsReached: number }>();
   readonly #pending = new PendingCancellations();
+  /** The runs for which the cluster has skipped stops. */
+  #skipping = new Set<string>();
+  #listedMs = Number.NEGATIVE_INFINITY;
   #latestMs = 0;
 
   /**
-   * @param amends whether to suspend and cancel runs and drop stops. Otherwise such changes are only reported.
-   * @param cancelsEarly whether a cancellation has the waiting time of a skipped stop, instead of suspending the run
+   * @param amends whether to make the changes that refund passengers. Otherwise such changes are only reported.
+   * @param cancelsEarly whether a cancellation has the waiting time of a skipped stop, instead of waiting for the run's arrival
    */
   constructor(
     private readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>,
@@ -76,7 +85,7 @@ export class RealtimeFollower {
   ) {}
 
   /**
-   * @param isHeld whether a restore forbids the changes that refund passengers
+   * @param isHeld whether a restore forbids the changes that cannot be taken back. Orders that it has lost may yet be entered again.
    * @throws TimetableError if the snapshot is stale, or RailkvError if the cluster is not usable
    */
   async apply(
@@ -103,7 +112,8 @@ export class RealtimeFollower {
       failed: [],
     };
     await this.#sendDelays(states, atMs, tickets, round);
-    if (this.amends) await this.#pending.refresh(tickets, index.lines, this.clock.monotonicMs());
+    await this.#refresh(tickets, index.lines);
+    await this.#sendSkips(states, tickets, round);
     this.#pending.observe(states.values(), atMs);
     // A feed drops each trip once it is over, which does not take back the cancellation of a whole through train.
     for (const [name, { planned, mayBeCancelled }] of states)
@@ -142,6 +152,43 @@ export class RealtimeFollower {
     this.#latestMs = atMs;
   }
 
+  async #refresh(tickets: Tickets, lines: Iterable<string>): Promise<void> {
+    const monotonicMs = this.clock.monotonicMs();
+    if (monotonicMs - this.#listedMs < LIST_EVERY_MS) return;
+    const skipping = new Set<string>();
+    await inParallel(lines, CONCURRENCY, async (line) => {
+      try {
+        for await (const listed of tickets.runs(line, { outdated: true, read: 'linearizable' })) {
+          this.#pending.adopt(listed);
+          if (listed.skippedStops ?? listed.liftedStops) skipping.add(runPath(listed.run));
+        }
+      } catch (error) {
+        if (!(error instanceof RailkvError && error.reason === 'LINE_NOT_FOUND')) throw error;
+      }
+    });
+    this.#skipping = skipping;
+    this.#listedMs = monotonicMs;
+  }
+
+  /** A trip that is cancelled or missing keeps its skipped stops, because the feed has not shown that the train calls there. */
+  async #sendSkips(
+    states: ReadonlyMap<string, RunState>,
+    tickets: Tickets,
+    round: RealtimeRound,
+  ): Promise<void> {
+    await inParallel(states, CONCURRENCY, async ([name, state]) => {
+      const { planned, cancelled, skipped } = state;
+      if (cancelled || (skipped.length === 0 && !this.#skipping.has(name))) return;
+      await this.#onRun(planned.run, round, async () => {
+        // The run is noted first, because a command may take effect although it fails.
+        this.#skipping.add(name);
+        const { hasSkips, change } = await updateSkips(tickets, state);
+        if (!hasSkips) this.#skipping.delete(name);
+        if (change) round.applied.push({ run: planned.run, change });
+      });
+    });
+  }
+
   async #sendDelays(
     states: ReadonlyMap<string, RunState>,
     atMs: number,
@@ -159,10 +206,9 @@ export class RealtimeFollower {
       const { stopsReached } = progressAt({ ...planned, delays: { stops } }, atMs);
       const [sent, delays] = [this.#sent.get(name), delaysS.join()];
       const hasNewDelays = sent?.delays !== delays;
-      if (!hasNewDelays && (!this.amends || sent.stopsReached === stopsReached)) return;
+      if (!hasNewDelays && sent.stopsReached === stopsReached) return;
       await this.#onRun(planned.run, round, async () => {
-        if (await updateDelays(tickets, state, atMs, { hasNewDelays, recordsProgress: this.amends }))
-          round.delays += 1;
+        if (await updateDelays(tickets, state, atMs, hasNewDelays)) round.delays += 1;
         this.#sent.set(name, { delays, stopsReached });
       });
     });
@@ -178,14 +224,20 @@ export class RealtimeFollower {
     }
   }
 
-  /** Makes the changes of one date that are due. Makes none of them if the date exceeds the limit on cancelled runs. */
+  /** Makes the changes of one date that are due. Makes none that refunds passengers if the date exceeds the limit on cancelled runs. */
   async #changeDay(day: Day, tickets: Tickets, round: RealtimeRound): Promise<void> {
+    const send = async (run: RunKey, prepared: RunChange): Promise<void> => {
+      await prepared.send();
+      round.applied.push({ run, change: prepared.change });
+    };
     const changes: (RunChange & { readonly run: RunKey })[] = [];
     await inParallel(day.runs, CONCURRENCY, (run) =>
       this.#onRun(run, round, async () => {
         const change = await this.#prepare(run, day, tickets, round);
-        if (change && change.change !== 'suspended' && round.heldByRestore) round.heldByRestore.push(run);
-        else if (change) changes.push({ ...change, run });
+        if (change === undefined) return;
+        if (change.change !== 'suspended' && round.heldByRestore) round.heldByRestore.push(run);
+        else if (change.refunds) changes.push({ ...change, run });
+        else await send(run, change);
       }),
     );
     if (changes.length === 0) return;
@@ -195,10 +247,7 @@ export class RealtimeFollower {
       return;
     }
     await inParallel(changes, CONCURRENCY, (prepared) =>
-      this.#onRun(prepared.run, round, async () => {
-        await prepared.send();
-        round.applied.push({ run: prepared.run, change: prepared.change });
-      }),
+      this.#onRun(prepared.run, round, () => send(prepared.run, prepared)),
     );
   }
 
@@ -210,7 +259,7 @@ export class RealtimeFollower {
     round: RealtimeRound,
   ): Promise<RunChange | undefined> {
     const [state, due] = [day.states.get(runPath(key)), day.due.get(runPath(key))];
-    const suspends = this.amends && !this.cancelsEarly && state?.cancelled === true;
+    const suspends = state?.cancelled === true;
     if (
       due === undefined &&
       !suspends &&
@@ -223,16 +272,19 @@ export class RealtimeFollower {
     const run = await tickets.run(key, { read: 'linearizable' });
     if (state?.cancelled === false) {
       if (run.cancelled) return undefined;
-      const dropping = due && droppingStops(tickets, run, state, due);
-      return dropping ?? this.#pending.suspendingForGap(tickets, run, state);
+      return (
+        this.#pending.suspendingForGap(tickets, run, state) ??
+        (due && (await droppingStops(tickets, run, state, due)))
+      );
     }
     if (isSuspendedByPerson(run)) {
       this.#pending.forget(key);
       return undefined;
     }
-    const next = this.amends ? this.#pending.nextStage(tickets, run, suspends, day.nowMs) : undefined;
+    const next = this.#pending.nextStage(tickets, run, suspends, day.nowMs);
     if (run.cancelled || run.suspensionLifted) return undefined;
-    if (due !== undefined && !suspends) return cancellation(tickets, run);
+    if (due !== undefined && this.cancelsEarly && run.suspension && !isForGap(run))
+      return cancellation(tickets, run);
     if (next === 'undecided') {
       round.undecided.push(key);
       return undefined;

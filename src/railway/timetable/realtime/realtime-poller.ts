@@ -22,7 +22,7 @@ export interface PollerOptions extends Pick<FollowOptions, 'source' | 'amends'> 
   readonly values?: MatchOptions;
   /** How often the static feed is read again if it does not change. */
   readonly everyMs: number;
-  /** Whether a run is cancelled once the feed has reported that for 30 minutes, instead of being suspended first. */
+  /** Whether a run is cancelled once the feed has reported that for 30 minutes, instead of staying suspended until its arrival. */
   readonly cancelsEarly?: boolean;
 }
 
@@ -60,7 +60,7 @@ export class RealtimePoller {
       );
       this.#read = { index, stamp, atMs: clock.monotonicMs() };
     }
-    const isHeld = options.amends === true && (await isHeldByRestore(kv));
+    const isHeld = await isHeldByRestore(kv);
     return await this.#follower.apply(await snapshot(), this.#read.index, tickets, isHeld);
   }
 

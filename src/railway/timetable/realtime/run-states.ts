@@ -29,6 +29,8 @@ export interface RunState {
   readonly updates?: number;
   /** The indexes of the skipped stops. */
   readonly skipped: readonly number[];
+  /** For a through train, the indexes of the stops that belong only to trips which the feed does not mention. */
+  readonly unmentioned?: readonly number[];
   /** The delay of the arrival (index 2i) and of the departure (index 2i + 1) at stop i, in seconds. Undefined where it is unknown. */
   readonly delaysS: readonly (number | undefined)[];
   /** The indexes in `delaysS` whose value the feed does not predict, but that is taken from the whole trip or from the departure. */
@@ -227,6 +229,7 @@ function joinStates(planned: PlannedRun, unordered: readonly PartState[]): RunSt
     skipped: cancelled
       ? []
       : [...planned.stops.keys()].filter((stop) => serving(stop).every((part) => skips(stop, part))),
+    unmentioned: [...planned.stops.keys()].filter((stop) => serving(stop).every(({ state }) => !state)),
     delaysS,
     inferred,
     listsStops: states.some(({ listsStops }) => listsStops),

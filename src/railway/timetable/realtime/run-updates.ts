@@ -5,6 +5,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { progressAt, type RunEvent, takesTrainDelay } from '../../../rules/trains/expected-times.js';
 import { DELAY_S_MAX } from '../../../rules/trains/run-limits.js';
 import { SKIPPED_REASON } from '../../../rules/trains/source-record.js';
+import { harmsOrders } from '../amend/cancellation-limit.js';
 import { isServed } from '../publish/plan-difference.js';
 import type { DueDisruptions } from './disruption-ages.js';
 import { runningForward } from './forward-times.js';
@@ -13,12 +14,22 @@ import { only } from './stop-matching.js';
 
 export type Tickets = Pick<
   RailkvClient['tickets'],
-  'run' | 'runs' | 'setDelays' | 'amend' | 'cancelRun' | 'suspendRun' | 'resumeRun'
+  | 'run'
+  | 'runs'
+  | 'setDelays'
+  | 'skipStops'
+  | 'previewAmend'
+  | 'amend'
+  | 'cancelRun'
+  | 'suspendRun'
+  | 'resumeRun'
 >;
 
-/** A change that is prepared, and is made only if its date is within the limit on cancelled runs. */
+/** A change that is prepared. */
 export interface RunChange {
   readonly change: 'cancelled' | 'stops dropped' | 'suspended';
+  /** Whether it can end orders. It then needs `--amend`, and its date must be within the limit on cancelled runs. */
+  readonly refunds: boolean;
   send(): Promise<unknown>;
 }
 
@@ -84,17 +95,16 @@ function delaysAfter(run: RunDetail, state: RunState, asOfMs: number): StopDelay
 }
 
 /**
- * Sets the delays of a run.
+ * Sets the delays of a run. An unchanged report is renewed once the train has reached another stop, because its time shows which
+ * journeys have ended if the feed cancels the trip later.
  * @param hasNewDelays false if the feed's delays were sent before. The stored delays are then kept, because staff may have corrected them.
- * @param recordsProgress whether to renew an unchanged report once the train has reached another stop. The time of the report then
- *   shows which journeys have ended, if the feed cancels the trip later.
  * @returns whether the delays changed
  */
 export async function updateDelays(
   tickets: Tickets,
   state: RunState,
   asOfMs: number,
-  { hasNewDelays, recordsProgress }: { readonly hasNewDelays: boolean; readonly recordsProgress: boolean },
+  hasNewDelays: boolean,
 ): Promise<boolean> {
   const run = await tickets.run(state.planned.run, { read: 'linearizable' });
   if (run.cancelled) return false;
@@ -105,23 +115,53 @@ export async function updateDelays(
       arrivalS !== stored[at]?.arrivalS || departureS !== stored[at].departureS,
   );
   const recorded = Math.max(1, progressAt(run, run.delays?.asOfMs ?? 0).stopsReached);
-  if (differs || (recordsProgress && progressAt(run, asOfMs).stopsReached > recorded))
+  if (differs || progressAt(run, asOfMs).stopsReached > recorded)
     await tickets.setDelays(run.run, { stops, asOfMs, reason: run.delays?.reason ?? '' });
   return differs;
 }
 
 /**
+ * Stops the sale at the run's skipped stops, and resumes it at the others. It does nothing below cluster level 33.
+ * @returns whether the cluster has skipped stops for the run now, and what has changed
+ */
+export async function updateSkips(
+  tickets: Tickets,
+  { planned, skipped, unmentioned = [] }: RunState,
+): Promise<{ hasSkips: boolean; change?: 'stops off sale' | 'stops on sale' }> {
+  const run = await tickets.run(planned.run, { read: 'linearizable' });
+  const stored = [...(run.skippedStops ?? []), ...(run.liftedStops ?? [])];
+  const indexes = (plannedIndexes(run, planned) ?? sharedIndexes(run, planned)).map((index) => index ?? -1);
+  const stops = indexes.flatMap((index, at) =>
+    isServed(run.stops[at]!) &&
+    (skipped.includes(index) || (unmentioned.includes(index) && stored.includes(at)))
+      ? at
+      : [],
+  );
+  const hasSkips = stops.length > 0;
+  const hasNew = stops.some((stop) => !stored.includes(stop));
+  if (!hasNew && stops.length === stored.length) return { hasSkips };
+  try {
+    await tickets.skipStops({ run: run.run, baseVersion: run.planVersion, stops });
+  } catch (error) {
+    if (error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD') return { hasSkips: false };
+    throw error;
+  }
+  return { hasSkips, change: hasNew ? 'stops off sale' : 'stops on sale' };
+}
+
+/**
  * Prepares the amendment that drops a run's skipped stops. It is backdated to before the train was due at the first of them, even if
- * the feed reported it later, because no passenger can have boarded or alighted there.
- * @returns undefined if the stops are dropped already
+ * the feed reported it later, because no passenger can have boarded or alighted there. It refunds no passenger if the stops
+ * are off sale and its preview ends no order. The cluster then checks that they have stayed off sale.
+ * @returns undefined if the stops are dropped already, or a person has lifted them
  * @throws RailkvError PLAN_CHANGED if the run and the trip call at different stations
  */
-export function droppingStops(
+export async function droppingStops(
   tickets: Tickets,
   run: RunDetail,
   { planned }: RunState,
   disruptions: DueDisruptions,
-): RunChange | undefined {
+): Promise<RunChange | undefined> {
   const indexes = plannedIndexes(run, planned);
   if (indexes === undefined)
     throw new RailkvError(
@@ -129,7 +169,7 @@ export function droppingStops(
       'the stations of the published run differ from those of the same trip in the static GTFS feed',
     );
   const isNewlySkipped = (stop: StopTime, at: number): boolean =>
-    disruptions.has(indexes[at] ?? -1) && isServed(stop);
+    disruptions.has(indexes[at] ?? -1) && isServed(stop) && !run.liftedStops?.includes(at);
   if (!run.stops.some(isNewlySkipped)) return undefined;
   const stops = run.stops.map(
     (stop, at): StopTime =>
@@ -138,5 +178,11 @@ export function droppingStops(
   const dueMs = run.stops.filter(isNewlySkipped).map(({ arrivalS }) => run.dayStartMs + 1_000 * arrivalS);
   const sinceMs = Math.min(...dueMs) - 1;
   const amendment = { run: run.run, baseVersion: run.planVersion, reason: SKIPPED_REASON, stops, sinceMs };
-  return { change: 'stops dropped', send: () => tickets.amend(amendment) };
+  const isOffSale = run.stops.every(
+    (stop, at) => !isNewlySkipped(stop, at) || run.skippedStops?.includes(at),
+  );
+  const sourceRevision = run.sourceRecord?.revision ?? 0;
+  const refunds = !(isOffSale && sourceRevision > 0) || harmsOrders(await tickets.previewAmend(amendment));
+  const send = (): Promise<unknown> => tickets.amend(refunds ? amendment : { ...amendment, sourceRevision });
+  return { change: 'stops dropped', refunds, send };
 }

@@ -38,7 +38,7 @@ export function offerWithoutId(
 ): PricedOffer {
   const { run, pattern, source, state } = live;
   const { stops, timezone } = pattern.schedule;
-  const { dayStartMs, sale, delays, suspension, planVersion } = state;
+  const { dayStartMs, sale, delays, suspension, skippedStops, planVersion } = state;
   const pair = pairAt(from, to);
   const fares = live.fares?.table[pair];
   const offer: Draft = {
@@ -83,6 +83,10 @@ export function offerWithoutId(
     if (departureS + arrivalS > 0) offer.delay = { departureS, arrivalS, ...report };
   }
   if (suspension !== undefined) offer.suspension = suspension;
+  if (skippedStops?.includes(from) || skippedStops?.includes(to)) {
+    offer.skipsStop = true;
+    offer.open = false;
+  }
   if (planVersion > 0) offer.planVersion = planVersion;
   const room =
     rooms.length === 0

@@ -153,12 +153,13 @@ function partiesOf(
   let untilMs = Infinity;
   if (state === undefined || state.schedule !== id || stops.length > TABLE_STOPS_MAX)
     return { parties: ALL_OPEN, untilMs };
-  const { sale, classes, dayStartMs } = state;
+  const { sale, classes, dayStartMs, skippedStops } = state;
   const isOnSale = stops.slice(0, -1).map(({ departureS }, stop) => {
     const opensMs = saleOpensMs(sale, stop);
     const closesMs = sale === undefined ? Infinity : saleClosesMs(sale, dayStartMs + 1_000 * departureS);
     const nextMs = opensMs > wallMs ? opensMs : closesMs;
     if (nextMs > wallMs) untilMs = Math.min(untilMs, nextMs);
+    if (skippedStops?.includes(stop)) return false;
     return opensMs > wallMs ? state.suspension === undefined : state.open && wallMs < closesMs;
   });
   const isRoomy = classes.some(
@@ -167,7 +168,7 @@ function partiesOf(
       seatsTotal >= PASSENGERS_MAX &&
       seatsLeft.every((left) => left >= PASSENGERS_MAX),
   );
-  if (isRoomy && !isOnSale.includes(false)) return { parties: ALL_OPEN, untilMs };
+  if (isRoomy && !skippedStops && !isOnSale.includes(false)) return { parties: ALL_OPEN, untilMs };
   const parties = new Uint8Array(pairAt(0, stops.length));
   let lacksFare = false;
   for (const { class: name, seatsTotal, seatsLeft } of classes) {
@@ -181,7 +182,7 @@ function partiesOf(
           stops[to]!.alighting !== 'none'
         )
           lacksFare = true;
-        else if (isOnSale[from])
+        else if (isOnSale[from] && !skippedStops?.includes(to))
           parties[pair] = Math.max(parties[pair]!, Math.min(PASSENGERS_MAX, seatsLeft[pair] ?? seatsTotal));
   }
   return { parties, untilMs, lacksFare };

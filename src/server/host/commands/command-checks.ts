@@ -35,6 +35,7 @@ const NEW_FEATURES: readonly NewFeature<pb.Command>[] = [
     ({ reportSource, resolveSource, amend }) =>
       Boolean(reportSource ?? resolveSource ?? amend?.sourceRevision),
   ],
+  ['stopping the sale at a skipped stop', ({ skipStops }) => Boolean(skipStops)],
 ];
 
 export class CommandChecks {

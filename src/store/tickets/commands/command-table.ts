@@ -21,6 +21,7 @@ import { purchase } from './purchase.js';
 import { setBlock, setBlockProblem } from './runs/block-commands.js';
 import { amend, publish, setSale } from './runs/operator-commands.js';
 import { setRunning } from './runs/set-running.js';
+import { skipStops } from './runs/skip-stops.js';
 import { reportSource, resolveSource } from './runs/source-commands.js';
 import { suspend } from './runs/suspend.js';
 import { checked, undoCheck } from './ticket-checks.js';
@@ -39,6 +40,7 @@ import {
   reportProblem,
   runningProblem,
   saleProblem,
+  skipProblem,
   suspendProblem,
 } from './validation/life-cycle-rules.js';
 import { linkedProblem, reviewProblem, transferProblem } from './validation/link-rules.js';
@@ -148,6 +150,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<DecodedBodies[Kind]
   setRunning: { problem: runningProblem, apply: onRun(setRunning) },
   setBlock: { problem: setBlockProblem, apply: onRun(setBlock) },
   suspend: { problem: suspendProblem, apply: onRun(suspend) },
+  skipStops: { problem: skipProblem, apply: onRun(skipStops) },
   reportSource: { problem: reportProblem, apply: onRun(reportSource) },
   resolveSource: { problem: ({ run }) => runProblem('run', run), apply: onRun(resolveSource) },
   checked: { problem: checkedProblem, apply: onTicket(checked) },

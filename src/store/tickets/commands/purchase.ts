@@ -27,6 +27,7 @@ import type { OrderRecord } from '../requests/request-record.js';
 import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 import { refuseSaleTime } from '../runs/sale-times.js';
+import { refuseSkipped } from '../runs/skips.js';
 import { companyOf } from '../seats/closest-seats.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
@@ -159,7 +160,8 @@ export function refusePlan(nowMs: number, run: Run, plan: RunPlan, wanted: pb.Pu
   const refused =
     refuseStation(plan, fromStop, wanted.fromStation) ??
     refuseStation(plan, toStop, wanted.toStation) ??
-    refuseUse(plan, fromStop, toStop);
+    refuseUse(plan, fromStop, toStop) ??
+    refuseSkipped(run.skips, plan, wanted);
   if (refused !== undefined) return refused;
   if (nowMs >= plan.departureMs(fromStop)) return refuse('DEPARTED');
   const offSale = run.sale && refuseSaleTime(run.sale, plan, fromStop, nowMs);

@@ -46,6 +46,7 @@ const FIRST_FORMAT_OF: Partial<Record<CommandKind, number>> = {
   kvDeletePage: LEVEL_32,
   reportSource: LEVEL_33,
   resolveSource: LEVEL_33,
+  skipStops: LEVEL_33,
 };
 
 /**

@@ -50,6 +50,7 @@ export function availabilityOf(
     sale: run.sale ?? null,
     delays: run.delays ?? null,
     suspension: run.suspension ?? null,
+    skippedStops: run.skips?.stops ?? [],
     classes: classesOf(run),
   };
 }

@@ -18,6 +18,7 @@ import { mayAlight, mayBoard, type Stop } from '../run-plan.js';
 import { type LineIndex, patternOf, type RunDate, type Train, type Trip } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import type { SaleTimes } from '../runs/sale-times.js';
+import { skippedEnd } from '../runs/skips.js';
 import { daysToDeparture } from '../runs/stop-clock.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import type { TicketState } from '../ticket-state.js';
@@ -95,7 +96,7 @@ class Offer {
     this.#journey = pb.TrainOffer.encode(journeyOf(line, leg)).finish();
   }
 
-  /** Updates the offer from the run. A suspension needs no check, because it outdates the whole answer. @returns whether it changed */
+  /** Updates the offer from the run. A suspension or a skipped stop needs no check, because it outdates the whole answer. @returns whether it changed */
   follow(run: Run): boolean {
     const { classes, closed, delays, sale, suspension } = run;
     let changed = this.#closed !== closed || this.#sale !== sale || this.#delays !== delays;
@@ -119,10 +120,12 @@ class Offer {
       opensMs: saleOpensMs(sale, this.#from),
       closesMs: saleClosesMs(sale, run.presentPlan.departureMs(this.#from)),
     };
+    const skipsStop = skippedEnd(run.skips, this.#from, this.#to) !== undefined;
     // The encoder copies `$unknowns` verbatim, which splices in the journey that is already encoded.
     const offer = {
       classes: seats.filter(({ seatsTotal }) => seatsTotal > 0),
-      open: !closed && suspension === undefined,
+      open: !closed && suspension === undefined && !skipsStop,
+      skipsStop,
       suspension: suspension ?? null,
       ...times,
       delay: (delays && journeyDelay(delays, this.#from, this.#to)) ?? null,
@@ -274,7 +277,8 @@ function wantedDates(
 }
 
 const isOutdated = (train: Train, run: RunDate): boolean =>
-  !run.cancelled && (sourceChangeIn(run.sourceState) !== undefined || dayStartErrorOf(train, run) !== 0);
+  !run.cancelled &&
+  (Boolean(run.skips) || sourceChangeIn(run.sourceState) !== undefined || dayStartErrorOf(train, run) !== 0);
 
 /** A run without a known zone may count from any instant. */
 function dayStartErrorOf(train: Train, run: RunDate): number {
@@ -309,6 +313,7 @@ function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Pro
     cancelled: run.cancelled ?? false,
     suspended: run.suspended ?? false,
     suspensionLifted: run.suspensionLifted ?? false,
+    skips: run.skips ?? null,
     sourceState: run.sourceState ?? null,
     labelsHash: labelHashes.getOrInsertComputed(stops, labelsHashOf),
     dayStartErrorMs: dayStartErrorOf(train, run),

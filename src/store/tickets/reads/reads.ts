@@ -57,6 +57,7 @@ class RunAnswer implements PreparedAnswer {
       open: !run.closed && !run.presentPlan.cancelled && run.suspension === undefined,
       suspension: run.suspension ?? null,
       suspensionLifted: run.isSuspensionLifted,
+      skips: run.skips ?? null,
       inventory: inventoryOf(run),
       blocks: run.blocks.describe(),
       seatMap: this.journey ? seatMapOf(run, this.journey) : null,

@@ -18,6 +18,7 @@ import { RunPlan } from '../run-plan.js';
 import type { Blocks } from '../seats/blocks.js';
 import { derivedRecord } from './plan-source.js';
 import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
+import { type Skips, skipsFor } from './skips.js';
 
 export abstract class RunState {
   protected isRowDirty = false;
@@ -25,6 +26,7 @@ export abstract class RunState {
   #closed = false;
   #sale: SaleTimes | undefined;
   #source: SourceRecord | undefined;
+  #skips: Skips | undefined;
 
   // The latest amendment.
   #passCursor: RowKey | undefined;
@@ -72,6 +74,10 @@ export abstract class RunState {
 
   get sourceRecord(): SourceRecord {
     return this.#source ?? derivedRecord(this.presentPlan);
+  }
+
+  get skips(): Skips | undefined {
+    return this.#skips;
   }
 
   get sale(): SaleTimes | undefined {
@@ -203,6 +209,11 @@ export abstract class RunState {
     this.isRowDirty = true;
   }
 
+  setSkips(skips: Skips | undefined): void {
+    this.#skips = skips;
+    this.isRowDirty = true;
+  }
+
   setSourceRecord(record: SourceRecord): void {
     this.#source = record;
     this.isRowDirty = true;
@@ -242,12 +253,13 @@ export abstract class RunState {
     this.isRowDirty = true;
   }
 
-  /** Takes the first plan, or the next version. The sale times and the delays then move to the stops of that version. */
+  /** Takes the first plan, or the next version. The sale times, delays and skips then move to the stops of that version. */
   protected switchPlan(plan: RunPlan): void {
     const before = this.#plan;
     if (before !== undefined) {
       this.#sale &&= saleTimesFor(this.#sale, before, plan);
       this.#delays &&= delaysFor(this.#delays, before, plan);
+      this.#skips &&= skipsFor(this.#skips, before, plan);
       this.#effects = new Effects();
     }
     this.#plan = plan;
@@ -257,6 +269,7 @@ export abstract class RunState {
   protected beginDeletion(): void {
     this.#plan = undefined;
     this.#source = undefined;
+    this.#skips = undefined;
     this.#isSealed = false;
     this.#isDeleting = true;
     this.isRowDirty = true;
@@ -302,6 +315,7 @@ export abstract class RunState {
     this.#plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
     this.#closed = closed;
     this.#source = row.sourceRecord ? sourceRecordFrom(row.sourceRecord) : undefined;
+    this.#skips = row.skips ? { stops: row.skips.stops, lifted: row.skips.lifted } : undefined;
     this.#sale = saleTimesOf(sale);
     this.#passCursor = pass ? toLatin1(pass.afterRow) : undefined;
     this.#effects = effects ? new Effects(effects) : undefined;
@@ -318,6 +332,7 @@ export abstract class RunState {
       plan: plan.publish,
       closed: this.#closed,
       sourceRecord: this.#source ?? null,
+      skips: this.#skips ?? null,
       planVersion: plan.version,
       sale: this.#sale ?? null,
       blocks: [...blocks.all],

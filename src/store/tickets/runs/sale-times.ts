@@ -42,9 +42,6 @@ export function refuseSaleTime(
 /** Carries opening times over to a plan with other stations. A station that is new gets the latest of the times. */
 export function saleTimesFor(sale: SaleTimes, before: RunPlan, after: RunPlan): SaleTimes {
   if (sale.opensMs.length <= 1) return sale;
-  const indexes = after.continues(before)
-    ? after.indexesIn(before)
-    : after.stops.map(({ station }) => before.stops.findIndex((stop) => stop.station === station));
-  const opensMs = indexes.map((was) => sale.opensMs[was] ?? Math.max(...sale.opensMs));
+  const opensMs = after.matchesIn(before).map((was) => sale.opensMs[was] ?? Math.max(...sale.opensMs));
   return { ...sale, opensMs };
 }

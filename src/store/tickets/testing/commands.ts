@@ -171,6 +171,11 @@ export const suspend = (
   suspend: { run: RUN, action: { suspend: 1, resume: 2, lift: 3 }[action], reason: 'storm', sinceMs },
 });
 
+export const skipStops = (stops: number[], baseVersion = 1, more: Envelope = {}): pb.Command.$Properties => ({
+  ...envelope(more),
+  skipStops: { run: RUN, baseVersion, stops },
+});
+
 export const setBlock = (
   block: pb.Block.$Properties,
   how: Pick<pb.SetBlock.$Properties, 'count' | 'release'> = {},

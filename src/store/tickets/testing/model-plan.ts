@@ -36,6 +36,8 @@ export class ModelPlan {
   version = 1;
   cancelled = false;
   wasLate = false;
+  /** The stops that are reported as skipped, and whether each is off sale. */
+  #skips = new Map<number, boolean>();
   readonly stations: readonly string[];
   sale: pb.SaleTimes.$Properties;
   /** The stops at which the train calls. Stations must not repeat. */
@@ -179,7 +181,22 @@ export class ModelPlan {
     if (name === 'suspend') this.suspension ??= { since: Math.min(now, sinceMs || now) };
     else if (name === 'resume') this.suspension = undefined;
     else if (before !== undefined) this.suspension = 'lifted';
+    else for (const stop of this.#skips.keys()) this.#skips.set(stop, false);
     return before !== this.suspendedSince;
+  }
+
+  predictSkips({ baseVersion }: pb.SkipStops.$Properties): string {
+    if (this.cancelled) return 'RUN_CANCELLED';
+    return baseVersion === this.version ? 'done' : 'PLAN_CHANGED';
+  }
+
+  skip(stops: readonly number[]): void {
+    const served = stops.filter((stop) => this.#stop(stop));
+    this.#skips = new Map(served.map((stop) => [stop, this.#skips.get(stop) ?? true]));
+  }
+
+  skipsAnEnd(from: number, to: number): boolean {
+    return [from, to].some((stop) => this.#skips.get(stop));
   }
 
   predictDelays({ arrivalS, departureS, asOfMs }: pb.Delays.$Properties, now: number): string {
@@ -298,6 +315,7 @@ export class ModelPlan {
       });
     this.#delays = { ...this.#delays, arrivalS: carried('arrival'), departureS: carried('departure') };
     if (this.cancelled) this.suspension = undefined;
+    this.skip([...this.#skips.keys()]);
     return true;
   }
 

@@ -24,6 +24,7 @@ import {
   setRunning,
   setSale,
   setSaleTimes,
+  skipStops,
   suspend,
   T0,
 } from './commands.js';
@@ -351,6 +352,9 @@ const suspending = fc
     envelope,
   )
   .map(([action, sinceMs, more]) => suspend(action, sinceMs, more));
+const skipping = fc
+  .tuple(fc.subarray([0, 1, 2, 3], { maxLength: 2 }), fc.constantFrom(1, 1, 1, 2), envelope)
+  .map(([stops, baseVersion, more]) => skipStops(stops, baseVersion, more));
 const backdating = fc
   .tuple(fc.constantFrom(2, 2, 3), fc.constantFrom(T0, FIRST_DEPARTURE_MS + 6 * STEP), envelope)
   .map(([backdatedVersion, sinceMs, more]) => amend({ baseVersion: 0, backdatedVersion, sinceMs }, more));
@@ -384,6 +388,7 @@ export const livesOfARun = fc
             { weight: 2, arbitrary: delaying },
             { weight: 1, arbitrary: timingSale },
             { weight: 1, arbitrary: suspending },
+            { weight: 2, arbitrary: skipping },
             { weight: 4, arbitrary: blocking },
             { weight: 2, arbitrary: choosing },
           )

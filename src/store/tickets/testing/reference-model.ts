@@ -310,6 +310,7 @@ export class ReferenceModel {
     if (command.setSale) return 'done';
     if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting, this.now);
     if (command.suspend) return this.plan.predictSuspend(command.suspend, this.now);
+    if (command.skipStops) return this.plan.predictSkips(command.skipStops);
     if (command.setRunning) return this.plan.predictDelays(command.setRunning.delays ?? {}, this.now);
     if (command.setBlock) return this.blocks.predict(command.setBlock, this.now, this.isAdjusting);
     if (command.purchase) return this.#predictPurchase(command.purchase);
@@ -329,7 +330,9 @@ export class ReferenceModel {
     const [departure = 0] = this.plan.times(order.from, order.to) ?? [];
     const offSale =
       this.#predictHold(order) ??
-      (this.open ? this.plan.predictSale(order.from, departure, this.now) : 'SALE_CLOSED');
+      (this.open && !this.plan.skipsAnEnd(order.from, order.to)
+        ? this.plan.predictSale(order.from, departure, this.now)
+        : 'SALE_CLOSED');
     if (offSale !== undefined) return offSale;
     const until = this.now + (holdMs ?? 0);
     const isAllowed = until <= departure && until <= order.createdMs + LONGEST_HOLD;
@@ -360,6 +363,7 @@ export class ReferenceModel {
           : 'STATION_NOT_FOUND';
     const [departure] = this.plan.times(from, to) ?? [];
     if (departure === undefined) return 'STATION_NOT_FOUND';
+    if (this.plan.skipsAnEnd(from, to)) return 'SALE_CLOSED';
     if (this.now >= departure) return 'DEPARTED';
     const offSale = this.plan.predictSale(from, departure, this.now);
     if (offSale !== undefined) return offSale;
@@ -405,6 +409,7 @@ export class ReferenceModel {
     }
     if (report?.isNews || (command.suspend && this.plan.suspend(command.suspend, this.now)))
       this.isNotifyingDelay ||= this.orders.length > 0;
+    if (command.skipStops) this.plan.skip(command.skipStops.stops ?? []);
     if (command.setBlock) this.blocks.apply(command.setBlock);
     if (command.amend) agree(answer.planVersion === this.plan.version, 'an amendment gives the new version');
     if (command.publish ?? command.amend) this.#addSeats();

@@ -84,7 +84,8 @@ export function waitlistViolation(run: Run, nowMs: number): Violation | undefine
       continue;
     }
     const left = run.seatsLeft(className, run.classOf(order), fromStop, toStop);
-    if (isOnSale && nowMs < plan.departureMs(fromStop) && left >= passengers.length)
+    const isSkipped = run.skips?.stops.some((stop) => [fromStop, toStop].includes(stop));
+    if (isOnSale && !isSkipped && nowMs < plan.departureMs(fromStop) && left >= passengers.length)
       return ['NoWaiterFits', `${name} waits although ${left} seats are free`];
     const place = 1 + waiters.filter((waiter) => overlap(order, waiter) && isAhead(waiter, order)).length;
     if (run.describe(record).waiting?.place !== place)

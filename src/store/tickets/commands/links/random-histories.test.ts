@@ -19,6 +19,7 @@ import {
   STOPS,
   setBlock,
   setSale,
+  skipStops,
   suspend,
   T0,
 } from '../../testing/commands.js';
@@ -91,12 +92,14 @@ function byRailway(random: TestRandom, run: Run, nowMs: number): Command {
   if (run.closed) return setSale(true);
   if (run.suspension) return suspend('resume');
   const baseVersion = run.presentPlan.version;
+  if (run.skips) return skipStops([], baseVersion);
   const addCoaches = [
     { number: 2 + random.below(2), class: 'second', rows: 1 + random.below(3), letters: 'AB' },
   ];
   return random.pick([
     setSale(false),
     suspend('suspend'),
+    skipStops([random.below(STOPS.length)], baseVersion),
     setBlock({ name: `b${nowMs}`, quota: random.chance(0.5), untilMs: nowMs + 20 * MINUTE }, { count: 1 }),
     amend({ baseVersion, addCoaches }),
     amend({ baseVersion, addCoaches, removeCoaches: [2] }),

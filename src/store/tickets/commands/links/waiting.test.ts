@@ -10,6 +10,7 @@ import {
   purchase,
   setBlock,
   setSale,
+  skipStops,
   suspend,
   T0,
 } from '../../testing/commands.js';
@@ -82,6 +83,7 @@ describe('a waiter', () => {
   it.each([
     ['closed', setSale(false), setSale(true)],
     ['suspended', suspend('suspend'), suspend('resume')],
+    ['stopped at its station', skipStops([3]), skipStops([1])],
   ])('gets no seat while the sale is %s, and gets it first afterwards', (_, stop, resume) => {
     const train = soldOut();
     train.send(wait('a'), pay('a'), stop, follow('refund', 's0'));

@@ -13,6 +13,7 @@ import { stepFor } from '../../orders/order-states.js';
 import { type Result, refuseWith } from '../../refusals.js';
 import { isOrder, type OrderRecord } from '../../requests/request-record.js';
 import type { Run } from '../../runs/run.js';
+import { skippedEnd } from '../../runs/skips.js';
 import type { Demand, Waiter } from '../../runs/waitlist.js';
 import { companyOf } from '../../seats/closest-seats.js';
 import { catchUp } from '../amendment-pass.js';
@@ -47,10 +48,11 @@ export function serveWaitlist(at: Applying, run: Run): void {
 }
 
 function serveFitting(at: Applying, run: Run): void {
-  const { waitlist, presentPlan: plan, sale } = run;
+  const { waitlist, presentPlan: plan, sale, skips } = run;
   if (plan.cancelled || run.closed || run.suspension || (run.isAdjusting && run.hasDisplaced)) return;
   const fits = ({ className, fromStop, toStop, preferences }: Demand): boolean =>
     run.seatsLeft(className, run.classes.get(className)!, fromStop, toStop) >= preferences.length &&
+    skippedEnd(skips, fromStop, toStop) === undefined &&
     at.nowMs < saleClosesMs(sale, plan.departureMs(fromStop));
   // Selling a quota's seat for a short journey frees the rest of that seat, so each round starts again at the first waiter.
   while (waitlist.hasAny(fits)) serve(at, run, waitlist.first(fits)!);

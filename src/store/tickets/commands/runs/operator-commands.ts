@@ -10,6 +10,7 @@ import type { PlanSummary } from '../../runs/line-index.js';
 import { recordAfter } from '../../runs/plan-source.js';
 import type { Run } from '../../runs/run.js';
 import { saleTimesOf } from '../../runs/sale-times.js';
+import { changesOnlySkipped } from '../../runs/skips.js';
 import type { Applying, ApplyingCommand } from '../applying.js';
 import { runNotFound } from '../purchase.js';
 import { saleProblem } from '../validation/life-cycle-rules.js';
@@ -41,7 +42,9 @@ export function amend(at: ApplyingCommand, run: Run, command: pb.Amend): Result 
   const next = nextPlan(run, run.plan, command, at.nowMs, at.state.rules);
   if (!isPlan(next)) return next;
   const { sourceRevision } = command;
-  if (sourceRevision && !(run.contradictsSource && run.sourceRecord.revision === sourceRevision))
+  const isOffSale =
+    sourceRevision > 0 && (run.contradictsSource || changesOnlySkipped(run.skips, run.plan, next));
+  if (sourceRevision && !(isOffSale && run.sourceRecord.revision === sourceRevision))
     return refuseWith(
       'PLAN_CHANGED',
       'the run may have been on sale since the preview: preview the change again',
@@ -96,6 +99,7 @@ function summaryOf({
   presentPlan: plan,
   suspension,
   isSuspensionLifted,
+  skips,
   storedSourceRecord: record,
 }: Run): PlanSummary {
   const { source } = record ?? plan.publish;
@@ -107,6 +111,7 @@ function summaryOf({
     ...(planVersion > 1 && { publishedHash: plan.at(1).hash, planVersion, cancelled }),
     ...(suspension && { suspended: true }),
     ...(isSuspensionLifted && { suspensionLifted: true }),
+    ...(skips && { skips }),
   };
 }
 

@@ -10,6 +10,7 @@ import type { Applying } from '../applying.js';
 import { runNotFound } from '../purchase.js';
 import { refuseUndated } from './next-plan.js';
 import { indexRun } from './operator-commands.js';
+import { liftSkips } from './skip-stops.js';
 
 const { ACTION_SUSPEND, ACTION_LIFT } = pb.Suspend.Action;
 
@@ -27,7 +28,7 @@ export function suspend(at: Applying, run: Run, { action, reason, sinceMs }: pb.
     if (refusal !== undefined) return refusal;
     run.setSuspension({ reason, atMs: nowMs, sinceMs: Math.min(sinceMs || nowMs, nowMs) });
   } else if (action === ACTION_LIFT) {
-    if (suspension === undefined) return {};
+    if (suspension === undefined) return liftSkips(at, run);
     run.setSuspension('lifted');
   } else run.setSuspension(undefined);
   if (run.suspension !== suspension) startNotifying(at, run, 'suspension');

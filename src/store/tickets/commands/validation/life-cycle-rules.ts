@@ -74,6 +74,11 @@ export function reportProblem({ run, source, plan }: pb.ReportSource): Problem |
   );
 }
 
+export function skipProblem({ run, stops }: pb.SkipStops): Problem | undefined {
+  if (stops.length > STOPS_MAX) return { field: 'stops', message: `must be at most ${STOPS_MAX} indexes` };
+  return runProblem('run', run);
+}
+
 export function suspendProblem({ run, action, reason, sinceMs }: pb.Suspend): Problem | undefined {
   if (!action || action > pb.Suspend.Action.ACTION_LIFT || action < 0)
     return { field: 'action', message: 'must be ACTION_SUSPEND, ACTION_RESUME or ACTION_LIFT' };
