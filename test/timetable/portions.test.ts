@@ -169,6 +169,22 @@ describe('trips of one train', () => {
     ]);
   });
 
+  it('go off sale, and are not amended, if the new plan would sell the seats of the other', async () => {
+    const railway = new RailwayInMemory();
+    await railway.import({ trips: DIVIDING }, { layouts: OWN_COACHES });
+    const later = [trip('d', 'A 485, B 545, C 605, D 665'), trip('e', 'A 485, B 545, C 605, E 675')];
+    expect(await railway.import({ trips: later })).toMatchObject({
+      shared: [{ run: { train: '101/e' }, outcome: 'unchanged' }],
+      offSale: [{ train: '101/d' }, { train: '101/e' }],
+      differing: [{ run: { train: '101/d' } }],
+    });
+    railway.amend(await railway.import({ trips: later }, { layouts: OWN_COACHES }));
+    expect(await railway.import({ trips: later }, { layouts: OWN_COACHES })).toMatchObject({
+      alreadyThere: 2,
+      offSale: [],
+    });
+  });
+
   it('are reported and left unchanged if an earlier version has published both', async () => {
     const railway = await railwayWith(DIVIDING);
     for (const plan of (await planOf({ trips: DIVIDING })).runs())

@@ -73,6 +73,8 @@ export interface MatchedRun {
   readonly there: RunSummary | undefined;
   /** True if the run is on a line of another railway, which lists the same train. It must be left unchanged. */
   readonly isForeign: boolean;
+  /** True if the published run must not be amended to the plan, because that would sell the seats of another portion. */
+  readonly isBlocked?: boolean;
 }
 
 export interface MatchedFeed {

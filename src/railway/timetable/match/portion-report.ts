@@ -36,6 +36,6 @@ export function describeShared({ run, others, from, to, outcome, lost }: SharedS
 const OUTCOMES: Record<SharedSeats['outcome'], string> = {
   shortened: 'and does not sell that section',
   'left-out': 'and is not published',
-  unchanged: 'in the new timetable, and is left unchanged',
+  unchanged: 'in the new timetable, and is not amended',
   'sold-twice': 'and both sell those seats',
 };

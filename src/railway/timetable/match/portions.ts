@@ -96,6 +96,7 @@ export async function separatePortions(feed: MatchedFeed, cluster: Published): P
       const name = idOf(run.plan.run);
       const plan = portions.changed.has(name) ? portions.changed.get(name) : run.plan;
       if (plan !== undefined) yield { ...run, plan };
+      else if (run.there !== undefined) yield { ...run, isBlocked: true };
     }
   }
   return { ...feed, runs, shared: portions.shared };

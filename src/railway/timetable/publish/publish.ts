@@ -173,7 +173,8 @@ class Publication {
     const { saleOf, nowMs, adopts } = this.#options;
     const window = new PublishWindow(nowMs);
     const unclear: Match[] = [];
-    await inParallel(feed.runs(), RUNS_IN_FLIGHT_MAX, async ({ plan, source, number, there, isForeign }) => {
+    await inParallel(feed.runs(), RUNS_IN_FLIGHT_MAX, async (train) => {
+      const { plan, source, number, there, isForeign, isBlocked } = train;
       if (there === undefined) await window.run(() => this.#publish(withSale(plan, saleOf?.(source))));
       else {
         if (mayReplace(source, number, there))
@@ -188,7 +189,7 @@ class Publication {
         if (there.cancelled) this.#tally.overridden.push(describeRunKey(there.run));
         else if (isForeign || (isUpToDate(there, plan) && !(adopts && there.source === undefined)))
           this.#tally.alreadyThere += 1;
-        else unclear.push({ there, plan: withSale(plan, saleOf?.(source)) });
+        else unclear.push({ there, plan: withSale(plan, saleOf?.(source)), isBlocked });
       }
       if (this.#tally.left > 0) return;
       this.#done += 1;
@@ -205,7 +206,9 @@ class Publication {
     const retry: Retry = (work) => this.#withRetries(work);
     const runs = new Reconciliation(client.tickets, retry, this.#tally, this.#options, feed);
     await inParallel(feed.missing, LISTS_IN_FLIGHT, (there) => runs.compareMissing(there));
-    await inParallel(matches, LISTS_IN_FLIGHT, ({ there, plan }) => runs.compare(there, plan));
+    await inParallel(matches, LISTS_IN_FLIGHT, ({ there, plan, isBlocked }) =>
+      runs.compare(there, plan, isBlocked),
+    );
   }
 
   async #publish(plan: RunPlan, attempt = 1): Promise<void> {
@@ -274,6 +277,7 @@ const withSale = (plan: RunPlan, sale: SaleTimes | undefined): RunPlan =>
 interface Match {
   readonly there: RunSummary;
   readonly plan: RunPlan;
+  readonly isBlocked: boolean | undefined;
 }
 
 /** True if the same request may succeed when it is retried. */

@@ -55,13 +55,14 @@ export class Reconciliation {
     this.#covers = (date) => !isCutOff && isServed(date);
   }
 
-  /** Reconciles a run that the timetable has. */
-  async compare(there: RunSummary, plan: RunPlan): Promise<void> {
+  /** Reconciles a run that the timetable has. @param isBlocked See `MatchedRun`. */
+  async compare(there: RunSummary, plan: RunPlan, isBlocked = false): Promise<void> {
     const { tally } = this;
     const name = describeRunKey(there.run);
     const run = await this.#read(there);
     if (run.cancelled) return void tally.overridden.push(name);
     if (await this.#report(there, run, plan)) {
+      if (isBlocked) return;
       tally.otherPlan.push(name);
       tally.differing.push({ run: there.run, plan, isOfOtherSource: this.#isOfOtherSource(there) });
       return;
