@@ -18,6 +18,7 @@ export function selfDriving(cluster: Cluster, api: TicketsApi): TicketsApi {
     'run',
     'buy',
     'setSale',
+    'setDelays',
     'amend',
     'cancelRun',
     'previewAmend',

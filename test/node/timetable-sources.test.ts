@@ -11,6 +11,7 @@ import { EXIT } from '../../src/proto/exit-codes.js';
 import { LEVEL_OF } from '../../src/proto/versions.js';
 import { type MemoryKv, memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
+import { RealtimePoller } from '../../src/railway/timetable/realtime/realtime-poller.js';
 import { StoredSources } from '../../src/railway/timetable/sources/stored-sources.js';
 import { writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { Cluster } from '../sim/cluster.js';
@@ -212,6 +213,27 @@ describe('a later import', () => {
     expect([ran.code, ran.stderr]).toEqual([EXIT.refused, expect.stringContaining(advice)]);
     expect([(await tickets.lines()).length, (await sources()).length]).toEqual([2, 1]);
     expect((await importOn(date, ALL, ...before)).code).toBe(EXIT.ok);
+  });
+});
+
+describe('a railway with a key', () => {
+  it('gets its delays from a follower that does not repeat the key', async () => {
+    await importOn('2026-12-02', ALL, ...layout(3), '--railway', 'bay');
+    const options = followOptions(pathOf(ALL), { days: '1', every: '1h' });
+    const clock = { wallMs: () => EPOCH_MS, monotonicMs: () => 0 };
+    const poller = new RealtimePoller({ ...options, everyMs: 1 }, clock, async () => fakeClient(apis()));
+    const trips = [
+      {
+        tripId: 't201',
+        startDate: '20261202',
+        startTime: '',
+        status: 'scheduled' as const,
+        delayS: 600,
+        stops: [],
+      },
+    ];
+    await poller.poll(() => ({ atMs: EPOCH_MS, trips }));
+    expect((await read('bay:hill', '201', '2026-12-02')).delays).toBeDefined();
   });
 });
 

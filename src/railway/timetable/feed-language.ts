@@ -1,4 +1,8 @@
-/** Finds the language of a feed's names. The feed states it in feed_lang or agency_lang, and the script decides only if it is silent. */
+/**
+ * Finds the language of a feed's names. The feed states it in feed_lang or agency_lang, and the script decides only if it is silent.
+ * Names in Han characters count as Chinese unless that language is Japanese or Korean. If the feed states none of the three, one station
+ * name in kana makes it Japanese.
+ */
 import { LANGUAGE_TAG, writingOf } from '../../rules/stations/translations.js';
 import { readAdvisoryTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';

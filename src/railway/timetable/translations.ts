@@ -2,6 +2,9 @@
  * Reads translations.txt: the names of stations, routes and headsigns in other languages, keyed by a record's id or by the original
  * text. It supports both the format of the GTFS reference and the older one with trans_id and lang. The file is optional, and
  * errors in it are only warnings.
+ *
+ * Trains that leave a station with the same sign share one translation, which is that of the first such trip. If a station exceeds its
+ * limit, the signs in languages other than English and Chinese are left out first.
  */
 
 import type { Translation } from '../../rules/stations/translations.js';

@@ -42,7 +42,8 @@ const NOTES = `It runs until it is stopped. Each round imports today and the nex
 is safe to run two followers. If the feed is missing or invalid, or the cluster is unreachable, it reports that and tries again.
 The first import of a feed needs --layout. Later ones inherit the settings of its source (railkv timetable sources). If an option
 differs from them, a follower keeps the stored setting and reports that, because only railkv timetable import can change it.
-With an opening time, the sale of a date opens N days before the departure. Sale times apply only to runs that are not published yet.
+With an opening time, the sale of a date opens N days before the departure, and the date is published a day earlier.
+Sale times apply only to runs that are not published yet.
 A run that the feed changes or drops goes off sale. Its change is applied once it has been in the feed for 30 minutes. Cancelling
 a run, ending an order or taking a passenger's seat needs --amend. If that concerns more than 5 % of a day's runs, they stay off
 sale until a person confirms with railkv timetable import --amend.
@@ -56,8 +57,8 @@ export function addFollow(timetable: Command, cli: Cli) {
     .command('follow')
     .description('Keep the next days of a GTFS feed on sale, by importing it every hour.')
     .argument('<path>', 'folder or .zip of the feed')
-    .requiredOption('--days <n>', 'how many days ahead tickets are on sale')
-    .option('--every <duration>', 'time between imports', '1h')
+    .requiredOption('--days <n>', 'how many days ahead tickets are on sale, from 1 to 398')
+    .option('--every <duration>', 'time between imports, from 1s to 12h', '1h')
     .option(
       '--realtime <url>',
       'URL or file of a GTFS-Realtime feed, whose delays are applied every 30 seconds',

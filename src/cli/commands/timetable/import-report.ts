@@ -160,7 +160,7 @@ export const resolveSteps = ({ conflicts, offSale }: Tally): string[] =>
     .slice(0, 1)
     .map(
       ({ line, train, date }) =>
-        `decide each conflict with --keep run or --keep timetable, as in: railkv run resolve --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --other-day --keep run`,
+        `decide each conflict with --keep run or --keep timetable, as in: railkv run resolve --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --keep run`,
     );
 
 export const renderAmbiguous = ({ ambiguous }: Tally): string =>

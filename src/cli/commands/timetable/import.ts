@@ -71,6 +71,7 @@ const NOTES = `If an import is interrupted, run it again: it skips the runs that
 even if their ids, numbers or names change. A train that may or may not be a published run is not published until --match decides it.
 A published run that the feed has changed or dropped goes off sale, and the import exits with 1. --amend applies the changes,
 and keeps what staff have changed in other parts of the run. Platforms and headsigns follow the feed without --amend.
+A feed that lacks most of its runs stops none, because it may be cut off. Nor does a feed before its first date or after its last.
 If portions of a train have the same coaches, only one sells their common section, and the import lists the lost rides and exits with 1.
 GTFS has no seat data, so the first import of a feed needs --layout. examples/layouts/china-high-speed.yaml documents the format.
 The cluster stores the layout, the sale times, --railway, --line-by, --number-by, --mode, --encoding and --lines-per-group with the feed's

@@ -32,7 +32,10 @@ export const publishOptions = optionGroup((command: Command) =>
       '--adopt',
       'confirm that the runs without a recorded source came from this feed, so that --amend may cancel them',
     )
-    .option('--opens-at <time>', 'local time of day at which the sale of a new date opens, such as 08:00')
+    .option(
+      '--opens-at <time>',
+      'local time of day at which the sale of a new date opens, such as 08:00 (default: midnight)',
+    )
     .option(
       '--opens-table <file>',
       'table of stations that open at other times, with the columns station and opens',

@@ -55,7 +55,7 @@ function refusal(stations: readonly IdConflict[], lines: readonly IdConflict[]):
     'OTHER_RAILWAY',
     `the timetable seems to belong to another railway, and its ids are already in use: ${[...list('station', stations), ...list('line', lines)].join('; ')}. Nothing was published`,
     {
-      next: 'pass --railway KEY in every import of this railway, to prefix its line and station ids; or, if it is the same railway with new names, pass --renamed',
+      next: 'pass --railway KEY, to prefix its line and station ids; or, if it is the same railway with new names, pass --renamed',
       metadata: {
         stations: stations.map(({ id }) => id).join(', '),
         lines: lines.map(({ id }) => id).join(', '),
@@ -75,7 +75,7 @@ export function refuseRenamed(matcher: StationMatcher): void {
     'OTHER_RAILWAY',
     `the timetable has none of the cluster's stations, but seems to be a published one with new names and ids: ${renamed.slice(0, SHOWN).join('; ')}. Nothing was published`,
     {
-      next: 'pass --renamed if it is the same railway; otherwise pass --railway KEY in every import of this railway',
+      next: 'pass --renamed if it is the same railway; otherwise pass --railway KEY',
     },
   );
 }

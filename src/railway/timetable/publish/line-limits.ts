@@ -79,7 +79,7 @@ export function exceededLimits(
     const inUse = groupingInUse(known, railway);
     const isFull = crowded.some(({ line }) => inUse?.all().map(publishedId(railway)).includes(line));
     const lines = inUse !== undefined && !isFull ? inUse : suggestTrainLines(plan, inUse && 2 * inUse.count);
-    return `pass --line-by ${lines.lineBy} in every import of this railway, which spreads its trains over ${lines.count} lines by their numbers`;
+    return `pass --line-by ${lines.lineBy} to spread its trains over ${lines.count} lines by their numbers`;
   };
   const exceeded: ExceededLimit[] = [];
   const [first, ...others] = crowded;

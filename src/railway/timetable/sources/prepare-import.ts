@@ -81,7 +81,8 @@ export async function inheritSettings(
     ({ name, settings }) => name === sourceOf(values) && settings.railway === (railway ?? settings.railway),
   );
   const hash = await hashOfCatalogue(source.path);
-  const feed = { source, given: reading, isRenamed: values.isRenamed === true };
+  const daysOf = (each: StoredSource): number => request.daysOf?.(each.settings, each) ?? source.days;
+  const feed = { source, given: reading, isRenamed: values.isRenamed === true, daysOf };
   const { stored, unreadable } =
     client === undefined ? {} : await recogniseSource(client, candidates, feed, hash);
   const base = stored?.settings.layout
@@ -240,7 +241,11 @@ function foreignLines(lines: readonly Line[], { stored }: Inherited): string[] {
   return lines.flatMap(({ line }) => (own.has(line) ? [] : [line, line.slice(line.indexOf(':') + 1)]));
 }
 
-function freeId(wanted: string, all: readonly StoredSource[]): string {
+/** A record's keys must fit into 256 bytes, also if each character of its id has four. */
+const ID_LENGTH_MAX = 48;
+
+function freeId(text: string, all: readonly StoredSource[]): string {
+  const wanted = [...text].slice(0, ID_LENGTH_MAX).join('');
   let id = wanted;
   for (let count = 2; all.some((each) => each.id === id); count += 1) id = `${wanted}-${count}`;
   return id;

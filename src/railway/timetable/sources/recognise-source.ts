@@ -16,6 +16,8 @@ export interface FeedOfSource {
   readonly source: SourceOptions;
   readonly given: Settings;
   readonly isRenamed: boolean;
+  /** Returns the number of dates that the import covers if the feed is that of a source. */
+  readonly daysOf: (stored: StoredSource) => number;
 }
 
 /** Hashes the routes and stops of a feed. @returns an empty string if they cannot be read, which the import then reports */
@@ -54,13 +56,18 @@ export async function recogniseSource(
   if (unchanged.length === 1) return { stored: unchanged[0] };
   let unreadable: UsageError | undefined;
   const known = new Map<string, ReadonlySet<string>>();
-  const linesWith = async (
-    settings: Settings,
-    formerLines: readonly string[],
-  ): Promise<ReadonlySet<string>> => {
+  const linesWith = async (settings: Settings, stored: StoredSource): Promise<ReadonlySet<string>> => {
     const { modes, encoding } = merged(settings, given);
     const { railway, lineBy, numberBy } = settings;
-    const options = { railway, lineBy, numberBy, modes, encoding, formerLines: source.lines && formerLines };
+    const options = {
+      railway,
+      lineBy,
+      numberBy,
+      modes,
+      encoding,
+      days: feed.daysOf(stored),
+      formerLines: source.lines && stored.lines,
+    };
     const key = JSON.stringify(options);
     try {
       if (!known.has(key)) known.set(key, await linesOf(client, feed, options));
@@ -72,11 +79,11 @@ export async function recogniseSource(
   };
   const found: { stored: StoredSource; shared: number }[] = [];
   for (const stored of candidates) {
-    const lines = await linesWith(stored.settings, stored.lines);
+    const lines = await linesWith(stored.settings, stored);
     const shared = stored.lines.filter((line) => lines.has(line)).length;
     // A feed that is published without a key is not that of a neighbour with a key, although both may have a route 1 on one corridor.
     const isNeighbour =
-      shared > 0 && stored.settings.railway !== given.railway && (await linesWith(given, [])).size > 0;
+      shared > 0 && stored.settings.railway !== given.railway && (await linesWith(given, stored)).size > 0;
     if (shared > 0 && !isNeighbour) found.push({ stored, shared });
   }
   // A single line may have moved from one feed to another.
