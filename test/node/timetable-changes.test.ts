@@ -41,7 +41,10 @@ function setTrains(changed: Readonly<Record<number, readonly string[]>> = {}): v
   const numbers = Array.from({ length: TRAINS }, (_, at) => at + 1).filter((n) => changed[n]?.length !== 0);
   const trips = numbers.map((n) => `west,daily,t${n},ICE${n}\n`).join('');
   writeFileSync(join(feed, 'trips.txt'), `route_id,service_id,trip_id,trip_short_name\n${trips}`);
-  const calls = numbers.flatMap((n) => (changed[n] ?? CALLS).map((call) => `t${n},${call}`));
+  // Each train is a second later than the one before, because trains with equal times are portions of one.
+  const later = (call: string, n: number): string =>
+    call.replaceAll(':00,', `:${String(n - 1).padStart(2, '0')},`);
+  const calls = numbers.flatMap((n) => (changed[n] ?? CALLS).map((call) => `t${n},${later(call, n)}`));
   writeFileSync(join(feed, 'stop_times.txt'), stopTimes(...calls));
 }
 
@@ -395,7 +398,7 @@ describe('a run that contradicts its feed', () => {
     ]);
     expect((await importFeed(AMEND)).code).toBe(EXIT.ok);
     expect([(await read(2)).stops[1]?.departureS, (await read(3)).stops[1]?.departureS]).toEqual([
-      30_180, 30_720,
+      30_181, 30_722,
     ]);
     setTrains({ 1: LATE_AT_D, 2: WITHOUT_D, 3: LATE_AT_D });
     expect(await importJson(...AMEND)).toMatchObject({ conflicts: [key(2)] });
