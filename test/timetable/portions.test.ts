@@ -87,6 +87,12 @@ describe('trips of one train', () => {
       'A B > E',
     ],
     [
+      'without numbers, of which one has every call of the other',
+      [trip('s', 'B 485, C 490', ''), trip('l', 'A 480, B 485, C 490, D 495', '')],
+      ['main l: A B C D'],
+      '',
+    ],
+    [
       'with different numbers',
       DIVIDING.map((each) => ({ ...each, number: each.id })),
       ['main d: A B C D', 'main e: C E'],

@@ -26,6 +26,10 @@ const haveInCommon = (one: Identity, other: Identity, key: Key): boolean =>
 const bothHave = (one: Identity, other: Identity, key: Key): boolean =>
   one[key].length > 0 && other[key].length > 0;
 
+/** Whether the feed lacks the names and the blocks that could tell the trips apart. */
+const mayBeOne = (one: Identity, other: Identity): boolean =>
+  !bothHave(one, other, 'names') && !bothHave(one, other, 'vehicles');
+
 /** Whether the feed itself says that the trips belong together. */
 export const areTied = (one: Identity, other: Identity): boolean =>
   haveInCommon(one, other, 'numbers') || haveInCommon(one, other, 'vehicles');
@@ -33,6 +37,7 @@ export const areTied = (one: Identity, other: Identity): boolean =>
 /** @returns how much the times of the two may differ if they are one train, or undefined if they are two trains */
 export function toleranceOf(one: Identity, other: Identity): number | undefined {
   if (areTied(one, other)) return SAME_TIME_S;
+  if (mayBeOne(one, other) && isListedTwice(one.plan, other.plan)) return 0;
   // Metros, trams and buses follow each other too closely for their times to prove anything.
   if (one.plan.mode !== undefined || other.plan.mode !== undefined) return undefined;
   if (bothHave(one, other, 'vehicles') && one.numbers.length + other.numbers.length === 0) return undefined;
@@ -46,8 +51,12 @@ export function toleranceOf(one: Identity, other: Identity): number | undefined 
  */
 export function formerToleranceOf(one: Identity, other: Identity): number | undefined {
   if (haveInCommon(one, other, 'names') || haveInCommon(one, other, 'vehicles')) return SAME_TIME_S;
-  return bothHave(one, other, 'names') || bothHave(one, other, 'vehicles') ? undefined : 0;
+  return mayBeOne(one, other) ? 0 : undefined;
 }
+
+/** Whether one train has every call of the other at the same time, so that no ride is lost without the other. */
+const isListedTwice = (one: SeatPlan, other: SeatPlan): boolean =>
+  commonCalls(one, other, 0).length === Math.min(one.stops.length, other.stops.length);
 
 /** Whether the trains leave their origin at the same time, and stay close for long. Two listings of one train often differ a little. */
 function leaveTogether(one: SeatPlan, other: SeatPlan): boolean {
