@@ -3,7 +3,7 @@
  * `chooseRun` decides, and this file words its result: the choices among several runs, and the warnings about other runs.
  */
 
-import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
+import { type RailkvClient, RailkvError, type RunKey, type RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
 import { chooseRun } from '../railway/sales/run-choice.js';
@@ -22,6 +22,7 @@ import { shellWord } from '../text/shell-word.js';
 import { isoIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 import { isArchivedDate, trainArchived } from './archived-date.js';
+import { findLine } from './find-line.js';
 import type { Invocation } from './invocation.js';
 import { onLocalDate } from './local-date.js';
 import { dateAndTime } from './output/order.js';
@@ -100,6 +101,17 @@ export async function selectRun(
   asked: Asked,
   invocation: Invocation,
 ): Promise<FoundRun> {
+  try {
+    return await selectOnLine(client, asked, invocation);
+  } catch (error) {
+    // The lines are listed only now, so that an exact id needs no other group than that of its line.
+    if (asked.line === undefined || !(error instanceof RailkvError && error.reason === 'LINE_NOT_FOUND'))
+      throw error;
+    return await selectOnLine(client, { ...asked, line: await findLine(asked.line, invocation) }, invocation);
+  }
+}
+
+async function selectOnLine(client: RailkvClient, asked: Asked, invocation: Invocation): Promise<FoundRun> {
   const { train, line } = asked;
   const nowMs = invocation.terminal.now();
   const lines =

@@ -21,6 +21,7 @@ import { shellWord } from '../text/shell-word.js';
 import { UsageError } from '../text/usage-error.js';
 import { isArchivedDate, trainArchived } from './archived-date.js';
 import { checkDate, parseTime, TRAVEL_DATE_HELP } from './dates.js';
+import { findLineIfAny } from './find-line.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
 import { type OptionsOf, optionGroup } from './options.js';
@@ -71,13 +72,15 @@ export async function findOffer(
   choice: TrainChoice,
   invocation: Invocation,
 ): Promise<Offer> {
-  const { train, from, to, line, departs } = choice;
+  const { train, from, to, departs } = choice;
   const { date, answer: found } = await onLocalDate(
     choice.date,
     invocation,
     (day) => searchTrain(client, { train, date: day, from, to, ...invocation.call }),
     zoneOfOffers,
   );
+  const isOffered = found.offers.some(({ run }) => run.line === choice.line);
+  const line = isOffered ? choice.line : await findLineIfAny(choice.line, invocation);
   const possible = found.offers.filter(
     (offer) =>
       (line === undefined || offer.run.line === line) &&
@@ -95,7 +98,11 @@ export async function findOffer(
     }
     if (await isArchivedDate(client, date, line, invocation)) throw trainArchived(train, date);
     const listTrains = `list the trains: railkv query --from ${shellWord(from)} --to ${shellWord(to)} --date ${date}`;
-    const [cancelled] = await cancelledTrains(client, { ...choice, date, wider: true }, invocation.call);
+    const [cancelled] = await cancelledTrains(
+      client,
+      { ...choice, line, date, wider: true },
+      invocation.call,
+    );
     if (cancelled !== undefined)
       throw new CommandFailed(
         'RUN_CANCELLED',
@@ -107,7 +114,7 @@ export async function findOffer(
     const nearby =
       found.offers.length > 0
         ? undefined
-        : await findNearbyOffer(client, { ...choice, date }, invocation.call);
+        : await findNearbyOffer(client, { ...choice, line, date }, invocation.call);
     throw new CommandFailed(
       'RUN_NOT_FOUND',
       `train ${train} does not run from ${from} to ${to} on ${date}${departs === undefined ? '' : ` at ${departs}`}${line === undefined ? '' : ` on line ${line}`}`,

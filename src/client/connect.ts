@@ -70,7 +70,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     tickets,
     itineraries: new Itineraries(context, reads, search, services, orders),
     orders,
-    rooms: new Rooms(context, placement, services),
+    rooms: new Rooms(context, placement, services, tickets),
     ledger,
     messages: new Messages(services, ledger),
     payments: new Payments(services),

@@ -64,6 +64,7 @@ export const PROBLEM_KINDS = [
   'timetable-ended',
   'nothing-on-sale',
   'window-short',
+  'room-unmatched',
   'room-misses-opening',
   'room-after-departure',
   'ambiguous-trains',

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
+import { roomNameProblems } from '../../src/health/sales/room-names.js';
 import { askStatus } from '../../src/health/status.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -101,6 +102,42 @@ it('refuses a room for an empty line, which would cover all lines', async () => 
   await start();
   const room = { id: 'spring', date: '2026-12-02', line: '', opensMs: 2e12, endsMs: 2e12 + 60_000 };
   await expect(cluster.finish(shop.railkv.rooms.create(room))).rejects.toThrow('line is empty');
+});
+
+it('refuses a room for a misspelt line, and accepts a line in another case', async () => {
+  await start();
+  const flags = `${CREATE} --opens 2026-12-01_12:00 --line`;
+  expect(await railkv(`${flags} jingu`)).toContain('no line jingu: it has jinghu');
+  const opensMs = Math.round(shop.clock.wallMs());
+  const room = { id: 'spring', date: '2026-12-02', opensMs, endsMs: opensMs + 600_000 };
+  const create = (line: string) => cluster.finish(shop.railkv.rooms.create({ ...room, line }));
+  await expect(create('jingu')).rejects.toMatchObject({ reason: 'LINE_NOT_FOUND' });
+  expect(await settings()).toBeUndefined();
+  expect(await create('JingHu')).toMatchObject({ line: 'jinghu' });
+  expect(await railkv(`${flags} JINGHU --replace --yes`)).toContain('created waiting room');
+});
+
+it('adds only trains that run on some date, and reports a run that is not published', async () => {
+  await start();
+  await railkv(`${CREATE} --opens 2026-12-01_12:00`);
+  const cover = (line: string, train: string, hasKeys = false) =>
+    cluster.finish(shop.railkv.rooms.cover('spring', [{ line, train, date: '2026-11-01' }], { hasKeys }));
+  await expect(cover('jinghu', 'G99')).rejects.toMatchObject({ reason: 'RUN_NOT_FOUND' });
+  await expect(cover('jingu', 'G1', true)).rejects.toMatchObject({ reason: 'LINE_NOT_FOUND' });
+  expect(await cover('JINGHU', 'g1')).toMatchObject({ addedRuns: [{ line: 'jinghu', train: 'G1' }] });
+  const { problems } = await cluster.finish(askStatus(shop.railkv, {}));
+  expect(problems.map(({ message }) => message).join()).toContain(
+    '1 unpublished run, such as jinghu/G1/2026-11-01',
+  );
+});
+
+it('reports a room whose line is not in the timetable', async () => {
+  await start();
+  await railkv(`${CREATE} --opens 2026-12-01_12:00 --line jinghu`);
+  const comparison = { lines: [], nowMs: shop.clock.wallMs(), call: {} };
+  expect(await roomNameProblems(shop.railkv, await settings(), [], comparison)).toMatchObject([
+    { kind: 'room-unmatched' },
+  ]);
 });
 
 it('warns while a room misses the opening at a stop where passengers board', async () => {

@@ -121,6 +121,25 @@ describe('run cancel', () => {
   });
 });
 
+describe('a name on the command line', () => {
+  const RUN_FLAGS = `--train G1 --date ${RUN.date}`;
+
+  it('may differ in its case', async () => {
+    const { out } = await railkv(`run block ${RUN_FLAGS} --line JINGHU --name crew --class SECOND --count 1`);
+    expect(out).toMatch(/crew +block +second/);
+  });
+
+  it.each([
+    `run block ${RUN_FLAGS} --name crew --class second --count 1`,
+    `${BUY} --no-price`,
+    `report --date ${RUN.date}`,
+    'export orders',
+    'leaders clear',
+  ])('is refused if no line has it: %s', async (command) => {
+    expect((await railkv(`${command} --line jingu`)).err).toContain('no line jingu: it has jinghu');
+  });
+});
+
 describe('a skipped stop', () => {
   it('is shown by a query and by the status, and can be put on sale by a person', async () => {
     const skip = () =>

@@ -14,6 +14,7 @@ import {
 } from '../../client/index.js';
 import { hasReason } from '../../railway/sales/public-error.js';
 import { placeIfPriced } from '../../railway/sales/purchase.js';
+import { classNamed } from '../../rules/trains/named-lines.js';
 import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
@@ -134,7 +135,7 @@ function purchase(
     const offer = await findOffer(client, choice, invocation);
     const request = {
       offer,
-      class: values.class,
+      class: classNamed(offer.classes, values.class),
       passengers,
       ...invocation.call,
       ...requestIdOf(values),

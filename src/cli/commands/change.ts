@@ -8,6 +8,7 @@ import {
 } from '../../client/index.js';
 import { hasReason } from '../../railway/sales/public-error.js';
 import { passesByRoom } from '../../railway/sales/purchase.js';
+import { classNamed } from '../../rules/trains/named-lines.js';
 import { dateIn } from '../../text/time-zones.js';
 import { addExamples, type Cli } from '../cli.js';
 import { agree } from '../confirm.js';
@@ -86,7 +87,7 @@ async function change(
   const wanted = {
     ...call,
     offer,
-    class: values.class ?? old.class,
+    class: values.class === undefined ? old.class : classNamed(offer.classes, values.class),
     ...(passengers && { passengers }),
     ...(seats && { seats }),
   };

@@ -1,6 +1,7 @@
 /** `railkv sale enter-lost`: enters an order that a restore or a recovery has lost. */
 import type { Command } from '@commander-js/extra-typings';
 import { RailkvError, type Reason } from '../../proto/errors.js';
+import { classNamed } from '../../rules/trains/named-lines.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
@@ -63,7 +64,7 @@ export function addEnterLost(sale: Command, cli: Cli): void {
         .enterLost({
           offer,
           orderId: values.orderId,
-          class: values.class,
+          class: classNamed(offer.classes, values.class),
           passengers,
           ...invocation.call,
           ...buyerOf(values),

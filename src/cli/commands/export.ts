@@ -24,6 +24,7 @@ import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
+import { findLine } from '../find-line.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 import { renderJsonLine } from '../output/json.js';
@@ -75,13 +76,14 @@ export function addExport(parent: Command, cli: Cli) {
 
 async function exportOrders(invocation: Invocation, values: ExportFlags): Promise<Result> {
   const { terminal } = invocation;
-  const { cursor: cursorFile, out, follow = false, line: lines } = values;
+  const { cursor: cursorFile, out, follow = false } = values;
   if (cursorFile !== undefined && out !== undefined && resolve(cursorFile) === resolve(out))
     throw new UsageError(`--cursor and --out are both ${out}`, 'give each its own file');
   const cursor =
     cursorFile !== undefined && existsSync(cursorFile) ? readFileSync(cursorFile, 'utf8').trim() : undefined;
   if (out !== undefined) removeTornLine(out);
   const { staff } = await invocation.client();
+  const lines = values.line && (await Array.fromAsync(values.line, (line) => findLine(line, invocation)));
   const batches = staff.changes({
     ...(cursor !== undefined && { cursor }),
     ...(lines && { lines }),

@@ -3,10 +3,11 @@ import type { Command } from '@commander-js/extra-typings';
 import { viewCluster } from '../../health/cluster-view.js';
 import { describeLeaderZone, leaderZoneStatuses, scopeOf } from '../../health/groups/leader-zones.js';
 import { addExamples, type Cli } from '../cli.js';
+import { findLineIfAny } from '../find-line.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 
-const LINE = ['--line <line>', 'the id of one line (default: the cluster)'] as const;
+const LINE = ['--line <line>', 'one line (default: the cluster)'] as const;
 
 const NOTES = `Safe to repeat. Prefer the zone of your services and gateways, because every sale goes through a leader.
 The cluster's preference covers plain keys, the placement driver and every line without its own.
@@ -57,9 +58,10 @@ async function showZones(invocation: Invocation): Promise<Result> {
 async function setZone(
   invocation: Invocation,
   zone: string | null,
-  { line }: { readonly line?: string },
+  values: { readonly line?: string },
 ): Promise<Result> {
   const client = await invocation.client();
+  const line = await findLineIfAny(values.line, invocation);
   await client.operations.setLeaderZone({ zone, ...(line !== undefined && { line }) }, invocation.call);
   const state = zone === null ? 'has no preferred zone of its own' : `prefers zone ${zone} for its leaders`;
   return {

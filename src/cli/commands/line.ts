@@ -5,7 +5,7 @@ import { type Line, RailkvError, type Route } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
 import { describeKey, describeRange } from '../../rules/cluster/boundary.js';
 import { isolatingKeys, isShared } from '../../rules/cluster/line-ranges.js';
-import { CommandFailed } from '../../text/command-failed.js';
+import { lineNamed } from '../../rules/trains/named-lines.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -88,22 +88,6 @@ async function listLines(invocation: Invocation): Promise<Result> {
     aside: found.length === 0 ? `${NO_LINES}\n` : `${plural(found.length, 'line')}\n`,
     json: { lines: found.map(lineJson) },
   };
-}
-
-/** @throws CommandFailed LINE_NOT_FOUND */
-function lineNamed(found: readonly LineView[], name: string): LineView {
-  const line = found.find((each) => each.line === name) ?? found.find((each) => each.name === name);
-  if (line === undefined)
-    throw new CommandFailed('LINE_NOT_FOUND', `the cluster has no line ${name}`, {
-      next:
-        found.length === 0
-          ? 'import a timetable: railkv timetable import FEED --from today --days 14'
-          : `list the lines: railkv line list (there are ${found
-              .slice(0, 5)
-              .map((each) => each.line)
-              .join(', ')}${found.length > 5 ? ', ...' : ''})`,
-    });
-  return line;
 }
 
 async function isolateLine(invocation: Invocation, name: string): Promise<Result> {

@@ -10,6 +10,7 @@ import { listOffers, type OfferList, type SearchSources } from '../../railway/sa
 import { type Selection, SORT_ORDERS, selectOffers } from '../../railway/sales/search/selection.js';
 import { CHANGES_MAX } from '../../rules/orders/itinerary-limits.js';
 import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
+import { classNamed } from '../../rules/trains/named-lines.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
@@ -121,8 +122,12 @@ async function search(
   };
 }
 
-function onlyClass(found: SearchResult, wanted: string | undefined): SearchResult {
-  if (wanted === undefined) return found;
+function onlyClass(found: SearchResult, typed: string | undefined): SearchResult {
+  if (typed === undefined) return found;
+  const wanted = classNamed(
+    found.offers.flatMap(({ classes }) => classes),
+    typed,
+  );
   const offers = found.offers
     .map((offer) => ({ ...offer, classes: offer.classes.filter((each) => each.class === wanted) }))
     .filter((offer) => offer.classes.length > 0);

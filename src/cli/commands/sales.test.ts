@@ -57,7 +57,7 @@ describe('railkv sales', () => {
   it('keeps the list of agencies if it refuses the line to forget', async () => {
     const { lists, client } = trusting();
     const ran = await runWith(['sales', '--no-trusted-agencies', '--forget-fares', 'c'], client);
-    expect(ran.stderr).toContain('nothing was changed');
+    expect(ran.stderr).toContain('the cluster has no line c');
     expect(lists).toEqual([]);
   });
 

@@ -3,7 +3,7 @@ import { Argument, type Command } from '@commander-js/extra-typings';
 import { tryServices } from '../../health/processes/outbox.js';
 import { SALES_MODES, type SalesMode, salesToWire } from '../../proto/placement-names.js';
 import { agencyOf } from '../../rules/orders/sellers.js';
-import { CommandFailed } from '../../text/command-failed.js';
+import { lineNamed } from '../../rules/trains/named-lines.js';
 import { trustOption } from '../../text/trust-command.js';
 import { UsageError } from '../../text/usage-error.js';
 import { addExamples, type Cli } from '../cli.js';
@@ -81,14 +81,13 @@ function nameWarning(name: string): string {
 async function run(
   invocation: Invocation,
   wanted: SalesMode | undefined,
-  forget: string | undefined,
+  lineToForget: string | undefined,
   trusted: readonly string[] | undefined,
 ): Promise<Result> {
   if (wanted === undefined && trusted !== undefined) refuseModeAsAgency(trusted);
   const client = await invocation.client();
   const lines = await client.tickets.lines(invocation.call);
-  if (forget !== undefined && !lines.some(({ line }) => line === forget))
-    throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${forget}: nothing was changed`);
+  const forget = lineToForget === undefined ? undefined : lineNamed(lines, lineToForget).line;
   // The list comes first, so that an agency cannot buy between the change of the mode and that of the list.
   if (trusted !== undefined) await client.operations.trustAgencies(trusted, invocation.call);
   if (forget !== undefined) await client.tickets.recordFares({ forget: [forget] }, invocation.call);

@@ -1,6 +1,7 @@
 /** `railkv seats`: draws the coaches of a train with the seats that are free for one journey. */
 import type { Command } from '@commander-js/extra-typings';
 import type { CoachSeats, Offer } from '../../client/index.js';
+import { classNamed } from '../../rules/trains/named-lines.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn } from '../../text/time-zones.js';
@@ -58,7 +59,8 @@ async function showSeats(values: SeatsFlags, invocation: Invocation): Promise<Re
 }
 
 function selected(all: readonly CoachSeats[], values: SeatsFlags): readonly CoachSeats[] {
-  const ofClass = all.filter((coach) => coach.class === (values.class ?? coach.class));
+  const wanted = values.class && classNamed(all, values.class);
+  const ofClass = all.filter((coach) => coach.class === (wanted ?? coach.class));
   if (ofClass.length === 0)
     throw new CommandFailed('CLASS_NOT_FOUND', `the train has no class ${values.class}`, {
       next: `choose one of ${[...new Set(all.map((coach) => coach.class))].join(', ')}`,

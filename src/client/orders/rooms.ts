@@ -11,7 +11,9 @@ import { roomSettingsFromWire } from '../../rules/orders/rooms.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
+import type { RunReads } from '../tickets/run-reads.js';
 import type { RunKey } from '../types/ticket-types.js';
+import { publishedKeys } from './room-runs.js';
 import type {
   CreatedRoom,
   JoinedRoom,
@@ -36,12 +38,13 @@ export class Rooms {
     private readonly context: ClientContext,
     private readonly placement: Placement,
     private readonly services: Pick<ServiceCalls, 'ask'>,
+    private readonly tickets: Pick<RunReads, 'lines' | 'runs'>,
   ) {}
 
   /**
    * Creates a room. From then on, its runs are sold only to admitted buyers. The call is idempotent and audited, and needs the role
    * `operator` or `railway` and the sales mode `paid`.
-   * @throws RailkvError ROOM_EXISTS or INVALID_REQUEST.
+   * @throws RailkvError ROOM_EXISTS, LINE_NOT_FOUND or INVALID_REQUEST.
    */
   async create(room: NewRoom, options: CallOptions = {}): Promise<CreatedRoom> {
     const { id, date, line = '', opensMs, endsMs, rateMax, sellers = [] } = room;
@@ -99,12 +102,24 @@ export class Rooms {
 
   /**
    * Adds runs of other service dates to a room, such as one that leaves at 00:30 on the room's date. They stay in it until it ends, even
-   * if their own service date has a room. A run need not be published yet. The call is idempotent, and waits up to 3 s until every
+   * if their own service date has a room. A run need not be published yet, but its train must be, on any date. The call is idempotent, and waits up to 3 s until every
    * node knows of the change.
-   * @throws RailkvError ROOM_NOT_FOUND or INVALID_REQUEST.
+   * @throws RailkvError ROOM_NOT_FOUND, LINE_NOT_FOUND, RUN_NOT_FOUND or INVALID_REQUEST.
    */
-  async cover(id: string, runs: readonly RunKey[], options: CallOptions = {}): Promise<RoomSettings> {
-    const { room, revision } = await this.#change({ cover: { id, runs: [...runs] } }, options);
+  async cover(
+    id: string,
+    runs: readonly RunKey[],
+    options: CallOptions & {
+      /**
+       * True if the keys come from a timetable, whose trains may be new.
+       * @internal
+       */
+      readonly hasKeys?: boolean;
+    } = {},
+  ): Promise<RoomSettings> {
+    const { hasKeys, ...call } = options;
+    const keys = hasKeys ? [...runs] : await publishedKeys(this.tickets, runs, call);
+    const { room, revision } = await this.#change({ cover: { id, runs: keys } }, call);
     await this.#nodesWithout(revision, options);
     return roomSettingsFromWire(room ?? new pb.RoomSettings());
   }

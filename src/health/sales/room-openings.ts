@@ -6,6 +6,7 @@ import { compareText } from '../../env/sorted.js';
 import { saleOpensMs } from '../../rules/trains/sale-window.js';
 import { unlessFailed } from '../optional-check.js';
 import type { Problem } from '../problem.js';
+import { roomNameProblems } from './room-names.js';
 import {
   type Comparison,
   linesOf,
@@ -59,6 +60,9 @@ async function sampledProblems(
   const readsMax = READS_MAX / rooms.length;
   const problems: Problem[] = [];
   for (const room of rooms) {
+    problems.push(
+      ...(await roomNameProblems(client, room, sample(room.addedRuns ?? [], readsMax), comparison)),
+    );
     const lines = sample(linesOf(room, comparison.lines), readsMax);
     const runs = await readRoomRuns(client, room, rooms, { ...comparison, lines });
     problems.push(...(await roomProblems(client, room, runs, comparison, readsMax)));

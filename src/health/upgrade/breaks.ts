@@ -133,6 +133,12 @@ export const BREAKS = {
     gain: 'No ticket is sold for a train or a stop that the railway reports as cancelled.',
     step: 'Check that your feed cancels only trains that do not run, because their buyers are notified. `railkv run resume` overrules it.',
   },
+  'unknown-names': {
+    title:
+      'A waiting room for a line or a train that the cluster does not know is refused. So are `railkv export orders` with such a `--line`, and an edit of the rules that adds an unknown station to `transfers`.',
+    gain: 'A misspelt name cannot leave a sale without its queue, or an export without its orders.',
+    step: 'Import a new line, for any date, before you name it. A room for all lines can still be created first.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -8,6 +8,7 @@ import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { PLACEMENT } from '../../proto/services.js';
 import { roomSettingsToWire } from '../../rules/orders/rooms.js';
+import { lineNamed } from '../../rules/trains/named-lines.js';
 import { lostCandidates } from '../../shard/after-recovery.js';
 import { clusterResponse } from '../../shard/cluster-response.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
@@ -125,6 +126,7 @@ export class NodePlacementService implements PlacementService {
     changeRoom: pb.ChangeRoomRequest,
     deadlineMs: number,
   ): Promise<pb.ChangeRoomResponse.$Properties> {
+    await this.#resolveLines(changeRoom, deadlineMs);
     const { revision, room } = await changePlacement(
       this.node.core,
       'room',
@@ -133,6 +135,25 @@ export class NodePlacementService implements PlacementService {
       deadlineMs,
     );
     return { revision, ...(room && { room: roomSettingsToWire(room) }) };
+  }
+
+  /**
+   * A room for a misspelt line would leave the real one without a queue. The leader resolves the names, because the rule depends on its
+   * runtime, and the result stays valid because no line is ever removed.
+   * @throws RailkvError LINE_NOT_FOUND or INVALID_REQUEST
+   */
+  async #resolveLines(request: pb.ChangeRoomRequest, deadlineMs: number): Promise<void> {
+    const { core } = this.node;
+    const replica = placementLeader(core);
+    const { machine } = replica;
+    const naming = [request.create ?? [], request.cover?.runs ?? []].flat();
+    const unknown = naming.filter(({ line }) => line !== '' && !machine.hasLine(line));
+    if (unknown.length === 0) return;
+    const { value: lines } = await readAt(core, replica, LINEARIZABLE, deadlineMs, () => ({
+      missing: () => machine.missing(NOTHING),
+      read: () => (machine.listLines().lines ?? []).map((line) => new pb.Line(line)),
+    }));
+    for (const each of unknown) each.line = lineNamed(lines, each.line).line;
   }
 
   async findStations(_: Caller, request: pb.FindStationsRequest, deadlineMs: number): Promise<Buffer> {

@@ -17,6 +17,7 @@ import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { checkDate } from '../../dates.js';
+import { findLine } from '../../find-line.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions, type OptionsOf } from '../../options.js';
@@ -98,7 +99,7 @@ async function boundaryFor(
       'add --train TRAIN',
     );
   if (date !== undefined) checkDate(date);
-  const named = line ?? (await lineOf(invocation, group));
+  const named = line === undefined ? await lineOf(invocation, group) : await findLine(line, invocation);
   const run = train === undefined ? undefined : await requireTrain(invocation, named, train);
   const day = date === undefined ? undefined : parseDate(date, todayOf(run, invocation));
   return { line: named, ...(train !== undefined && { train }), ...(day !== undefined && { date: day }) };

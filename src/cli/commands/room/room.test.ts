@@ -57,10 +57,10 @@ describe('railkv room create', () => {
     });
   });
 
-  it('warns of an unknown line and of a node that did not confirm the room', async () => {
-    const { asked, stderr } = await create('--opens', '+2m', '--line', 'jnghu');
-    expect(asked).toMatchObject([{ opensMs: NOW_MS + 120_000, line: 'jnghu' }]);
-    expect(stderr).toMatch(/node n3 did not confirm.*\n.*there is no line jnghu/);
+  it('warns of a node that did not confirm the room', async () => {
+    const { asked, stderr } = await create('--opens', '+2m');
+    expect(asked).toMatchObject([{ opensMs: NOW_MS + 120_000 }]);
+    expect(stderr).toMatch(/node n3 did not confirm/);
   });
 
   it.each([[['--opens', 'soon']], [['--opens', 'now', '--rate', '0']], [['--opens', 'now', '--line', '']]])(

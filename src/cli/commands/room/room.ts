@@ -10,6 +10,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { checkDate, parseDurationFlag, SERVICE_DATE_HELP } from '../../dates.js';
+import { findLineIfAny } from '../../find-line.js';
 import type { Invocation, Result } from '../../invocation.js';
 import {
   clusterOptions,
@@ -136,7 +137,7 @@ function addCreate(room: Command, cli: Cli) {
 
 A room needs the sales mode paid. It closes the sale as soon as it exists, so create it before you publish the trains, and let it
 open when their sale does. Dates and times are in the trains' time zone. Name it with --timezone if no train is published yet,
-or if the trains have several.`,
+or if the trains have several. --line needs a line that an import has registered, for any date.`,
   );
   const command = roomOptions(own);
   command.action((id, values) =>
@@ -187,16 +188,17 @@ async function createRoom(
   values: OptionsOf<typeof addCreate>,
   invocation: Invocation,
 ): Promise<Result> {
-  const { line, seller: sellers = [] } = values;
+  const { seller: sellers = [] } = values;
   checkDate(values.date);
   const lastsMs = parseDurationFlag(values.for);
   const rateMax = parseCount(values.rate, '--rate', 1, 100_000);
-  if (line === '') throw new UsageError('--line is empty', 'name a line, or omit --line to cover all lines');
+  if (values.line === '')
+    throw new UsageError('--line is empty', 'name a line, or omit --line to cover all lines');
+  const line = await findLineIfAny(values.line, invocation);
   const opensMs = await timeOf(values.opens, invocation, line);
   const date = await dateOf(values.date, invocation, line);
   if (values.replace && !values.yes) await confirmLostQueue(id, 'replacing', 'must join again', invocation);
   const client = await invocation.client();
-  const lines = line === undefined ? [] : await client.tickets.lines(invocation.call);
   const asked = { id, date, ...(line && { line }), opensMs, endsMs: opensMs + lastsMs, rateMax, sellers };
   const created = await client.rooms.create(
     { ...asked, ...(values.replace && { replace: true }) },
@@ -206,8 +208,6 @@ async function createRoom(
     (node) =>
       `node ${node} did not confirm the room, and could sell its trains until it does: see railkv status`,
   );
-  if (line !== undefined && !lines.some((each) => each.line === line))
-    warnings.push(`there is no line ${line} yet: check the spelling with railkv line list`);
   // The room covers these runs even if this fails.
   const room = (await withAddedRuns(created, invocation).catch(ignoreRefusal)) ?? created;
   warnings.push(...(await timetableWarnings(room, invocation)));
@@ -263,7 +263,10 @@ async function withAddedRuns(room: RoomSettings, invocation: Invocation): Promis
     .map(({ run }) => run)
     .filter((run) => run.date !== room.date && !hasAddedRun(room, run));
   if (missed.length === 0) return room;
-  return await (await invocation.client()).rooms.cover(room.id, missed, invocation.call);
+  return await (await invocation.client()).rooms.cover(room.id, missed, {
+    ...invocation.call,
+    hasKeys: true,
+  });
 }
 
 async function coverRuns(id: string, invocation: Invocation): Promise<Result> {

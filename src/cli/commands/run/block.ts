@@ -2,6 +2,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { RailkvClient, RunDetail, SeatBlock } from '../../../client/index.js';
 import { parseSeatName } from '../../../rules/orders/passenger-choices.js';
+import { classNamed } from '../../../rules/trains/named-lines.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { dateIn, isoIn, timeIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -100,7 +101,7 @@ async function blockSeats(values: BlockFlags, invocation: Invocation): Promise<R
   const request = {
     run,
     name: values.name,
-    class: values.class ?? classOf(plan, seats),
+    class: values.class === undefined ? classOf(plan, seats) : classNamed(plan.coaches, values.class),
     fromStop,
     toStop,
     seats,

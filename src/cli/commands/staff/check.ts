@@ -18,6 +18,7 @@ import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
+import { findLineIfAny } from '../../find-line.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import {
@@ -156,7 +157,8 @@ async function online(code: string, values: CheckFlags, invocation: Invocation):
   const { ticket: signed, fault } = new BarcodeVerifier(trustedKeys(values, invocation)).verify(code);
   if (signed === undefined) return { verdict: 'forged', why: FORGED[fault] };
   const client = await invocation.client();
-  const { line = signed.run.line } = values;
+  const named = values.line === signed.run.line ? undefined : values.line;
+  const line = (await findLineIfAny(named, invocation)) ?? signed.run.line;
   // The ticket needs a verdict even if its line has no such run, which usually means that it is for another train.
   const found = await findRun(client, { train, date: values.date, line }, invocation).catch(
     (error: unknown) => {

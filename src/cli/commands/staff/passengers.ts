@@ -15,6 +15,7 @@ import { isArchivedDate } from '../../archived-date.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { checkDate, SERVICE_DATE_HELP } from '../../dates.js';
 import { documentOption, passengerIdsOf } from '../../documents.js';
+import { findLineIfAny } from '../../find-line.js';
 import { selectRun, warningOf } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { connectionOptions, csvOutputOption, type OptionsOf, timezoneOption } from '../../options.js';
@@ -121,15 +122,16 @@ async function ofPassenger(
   values: PassengersFlags,
   invocation: Invocation,
 ): Promise<Listing> {
-  const { date } = await dayOf(client, values.date, values.line, invocation);
-  const orders = await readRuns(values.line, invocation, (options) =>
+  const line = await findLineIfAny(values.line, invocation);
+  const { date } = await dayOf(client, values.date, line, invocation);
+  const orders = await readRuns(line, invocation, (options) =>
     searchOrders(
       client,
       { passenger, train: undefined, date, nowMs: invocation.terminal.now() },
       { ...options, read: 'linearizable' },
     ),
   );
-  const remarks = (await isArchivedDate(client, date, values.line, invocation))
+  const remarks = (await isArchivedDate(client, date, line, invocation))
     ? ['runs of this date have been archived, and were not searched']
     : [];
   return { date, seated: orders.flatMap((order) => seatedOf(order, passenger)), remarks };

@@ -15,6 +15,7 @@ import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { addExamples, type Cli } from '../../cli.js';
 import { checkDate } from '../../dates.js';
+import { findLineIfAny } from '../../find-line.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { connectionOptions, csvOutputOption, type OptionsOf, timezoneOption } from '../../options.js';
 import { amountCell, type CsvCell, renderCsv } from '../../output/csv.js';
@@ -59,9 +60,10 @@ export function addReport(parent: Command, cli: Cli) {
 
 async function report(values: OptionsOf<typeof addReport>, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
-  const { by, line, perSeller = false } = values;
+  const { by, perSeller = false } = values;
   const isCsv = values.output === 'csv';
   const client = await invocation.client();
+  const line = await findLineIfAny(values.line, invocation);
   const { date, timezone } = await dayOf(client, values.date, line, invocation);
   const day = localDay(date, timezone);
   const { reports, lines: archived } =

@@ -117,7 +117,12 @@ async function serveWith(
     {
       ...set,
       connect: () =>
-        connect({ seeds, caller: 'services', ...credentials.connect }).then(credentials.learnThrough),
+        connect({ seeds, caller: 'services', ...credentials.connect })
+          .then(credentials.learnThrough)
+          .then((client) => {
+            tariff?.checkNamesWith(client.tickets);
+            return client;
+          }),
       limits: file?.config.limits ?? DEFAULT_LIMITS,
       security: credentials.listen,
       withdrawn: credentials.withdrawn,

@@ -8,7 +8,7 @@ import type { FareTables } from '../../../client/index.js';
 import type { RunKey } from '../../../client/types/ticket-types.js';
 import type { pb } from '../../../proto/index.js';
 import { HOUR_MS, MINUTE_MS } from '../../../rules/dates.js';
-import { foldName } from '../../../rules/stations/station-names.js';
+import { foldName, searchKeys } from '../../../rules/stations/station-names.js';
 import {
   dayNumber,
   type StationTransfer,
@@ -111,7 +111,15 @@ const GUESSED_CITY = { baseMinutes: 30, minutesPerKm: 3 };
 
 /** The texts by which a row of `transfers` can name a station, in order of precedence. See `nameKey` for the later ones. */
 export const namesOf = ({ code, name, also = [] }: TransferStation): string[] => [
-  ...new Set([code, name, ...also, ...[name, ...also].filter((each) => each !== code).map(nameKey)]),
+  ...new Set([
+    code,
+    name,
+    ...also,
+    ...[name, ...also]
+      .filter((each) => each !== code)
+      .flatMap(searchKeys)
+      .map(nameKey),
+  ]),
 ];
 
 /** A name also matches in another case, and with other accents or spaces. The prefix keeps such a key from matching a code. */

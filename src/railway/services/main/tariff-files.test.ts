@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import type { TicketsApi } from '../../../client/index.js';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
 import { folderWith } from '../../fares/testing/fare-fixtures.js';
@@ -43,6 +44,31 @@ it('reloads the fares while the rules are invalid', async () => {
     amount: 1_600,
     rejected: [{ kind: 'rules-rejected' }],
   });
+});
+
+it('rejects an edit that adds an unknown station, until the timetable has it', async () => {
+  const rowsOf = (...stations: string[]): string =>
+    `transfers: [${stations.map((from) => `{ from: ${from}, time: 5m }`).join()}]\n`;
+  const rules = join(folderWith({ 'rules.yaml': rowsOf('Gone') }), 'rules.yaml');
+  const files = await TariffFiles.open(
+    { fares: undefined, rules },
+    { clock: new VirtualClock(), log: silentLogger },
+  );
+  const known = new Map([['zuerich', { code: 'ZUE', name: 'Zürich' }]]);
+  const stations = (names: readonly string[]) =>
+    Promise.resolve(names.map((asked) => ({ asked, station: known.get(asked) })));
+  files.checkNamesWith({ stations } as unknown as TicketsApi);
+  const poll = async (times: number) => {
+    for (let at = 0; at < times; at += 1) await files.reloadIfChanged();
+    return [files.current.rules.transfers.size, files.current.rejected?.map(({ cause }) => cause).join()];
+  };
+  writeFileSync(rules, rowsOf('Gone', 'zuerich', 'Bern'));
+  expect(await poll(2)).toEqual([
+    1,
+    expect.stringMatching(/1 station that the timetable does not have: Bern$/),
+  ]);
+  known.set('Bern', { code: 'BRN', name: 'Bern' });
+  expect(await poll(30)).toEqual([3, '']);
 });
 
 it('does not load a file that is still changing', async () => {

@@ -3,9 +3,11 @@
  * stay in force, and the cause is logged and reported as a fault.
  */
 import { statSync } from 'node:fs';
+import type { TicketsApi } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import type { Env, Logger } from '../../../env/env.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
+import { plural } from '../../../text/format.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { fareFilesIn } from '../../fares/fare-folder.js';
 import { type FareOrigin, loadOrigin } from '../../fares/fare-origin.js';
@@ -13,9 +15,13 @@ import type { FareTable } from '../../fares/fare-table.js';
 import { sampleTrains } from '../../fares/sample-fares.js';
 import { DEFAULT_RULES, type Rules, readRules } from '../../sales/rules/rules.js';
 import type { Tariff } from '../orders/fares/tariff.js';
+import { addedStrays } from '../orders/stray-transfers.js';
 import type { Fault } from '../services.js';
 
 const POLL_MS = 1_000;
+/** After this many polls, a file that the cluster has contradicted is checked again, because an import may have added its names. */
+const RECHECK_POLLS = 30;
+const NAMED_MAX = 5;
 
 export interface TariffPaths extends FareOrigin {
   /** A YAML file. If undefined, the default rules apply. */
@@ -26,6 +32,7 @@ export interface TariffPaths extends FareOrigin {
 
 export class TariffFiles {
   readonly #poller: PeriodicTask;
+  #tickets: Pick<TicketsApi, 'stations'> | undefined;
 
   private constructor(
     private readonly paths: TariffPaths,
@@ -70,6 +77,19 @@ export class TariffFiles {
     };
   }
 
+  /** From now on, an edit of the rules is rejected if it adds a station that the cluster does not have. */
+  checkNamesWith(tickets: Pick<TicketsApi, 'stations'>): void {
+    this.#tickets = tickets;
+  }
+
+  async #checkNames(rules: Rules): Promise<void> {
+    const strays = this.#tickets ? await addedStrays(this.#tickets, rules, this.rules.value) : [];
+    if (strays.length > 0)
+      throw new Error(
+        `${this.paths.rules}: transfers names ${plural(strays.length, 'station')} that the timetable does not have: ${strays.slice(0, NAMED_MAX).join(', ')}`,
+      );
+  }
+
   /** Starts polling the files. */
   start(): void {
     this.#poller.start();
@@ -85,7 +105,10 @@ export class TariffFiles {
    */
   async reloadIfChanged(): Promise<void> {
     const { log } = this.env;
-    const changed = [await this.fares.reload(log), await this.rules.reload(log)];
+    const changed = [
+      await this.fares.reload(log),
+      await this.rules.reload(log, (rules) => this.#checkNames(rules)),
+    ];
     if (changed.includes(true))
       log.info({ fares: this.paths.fares, rules: this.paths.rules }, 'fares and rules reloaded');
   }
@@ -109,6 +132,7 @@ class Reloaded<T> {
   /** Has one entry while the files on disk are invalid. */
   faults: readonly Fault[] = [];
   #polled: string;
+  #pollsToRecheck = Infinity;
 
   private constructor(
     private readonly source: Source<T>,
@@ -125,15 +149,22 @@ class Reloaded<T> {
   /**
    * Reloads changed files, but only once two consecutive polls have seen them in the same state. A file that is still being
    * written could otherwise be accepted as valid with only half of its rows.
+   * @param check throws if a valid file does not fit the cluster
    * @returns whether a new value is in force
    */
-  async reload(log: Logger): Promise<boolean> {
+  async reload(log: Logger, check?: (value: T) => Promise<void>): Promise<boolean> {
     const { name } = this.source;
     const before = this.#polled;
     this.#polled = fingerprintOf(this.source);
-    if (this.#polled !== before || before === this.loaded) return false;
+    this.#pollsToRecheck -= 1;
+    if (this.#polled !== before || (before === this.loaded && this.#pollsToRecheck > 0)) return false;
+    this.#pollsToRecheck = Infinity;
     try {
       const value = await this.source.read();
+      await check?.(value).catch((error: unknown) => {
+        this.#pollsToRecheck = RECHECK_POLLS;
+        throw error;
+      });
       if (fingerprintOf(this.source) !== before) return false;
       this.value = value;
       this.faults = [];

@@ -41,7 +41,7 @@ export async function coverRuns(
   for (const [room, additions] of Map.groupBy(missed, (each) => each.room)) {
     const runs = additions.map(({ run }) => run);
     try {
-      await retry(() => client.rooms.cover(room, runs));
+      await retry(() => client.rooms.cover(room, runs, { hasKeys: true }));
       added.push(...additions);
     } catch (error) {
       if (!(error instanceof RailkvError) || error.retry !== 'never' || error.reason === 'DEADLINE_EXCEEDED')
