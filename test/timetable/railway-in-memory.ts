@@ -88,6 +88,7 @@ type StoredRun = RunPlan & {
   readonly cancelled?: true;
   readonly source?: string;
   readonly sourceRecord?: SourceRecord;
+  readonly publishedHash?: string;
 };
 
 export class RailwayInMemory {
@@ -170,7 +171,7 @@ export class RailwayInMemory {
       partsOf(after),
       'by hand',
     );
-    this.runs.set(name, { ...after, sourceRecord });
+    this.runs.set(name, { publishedHash: planHash(before), ...after, sourceRecord });
   }
 
   cancel(runs: readonly RunKey[]): void {
@@ -200,6 +201,7 @@ const summaryOf = (plan: StoredRun): RunSummary => ({
   arrivalMs: plan.dayStartMs + 1_000 * plan.stops.at(-1)!.arrivalS,
   stops: plan.stops.length,
   planHash: planHash(plan),
+  ...(plan.publishedHash && { publishedHash: plan.publishedHash, planVersion: 2 }),
   ...(plan.stops.slice(1, -1).some((stop) => stop.boarding === 'none' || stop.alighting === 'none') && {
     closedStops: 1,
   }),
