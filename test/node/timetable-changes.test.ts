@@ -358,6 +358,7 @@ describe('a run that contradicts its feed', () => {
         .sort(),
     ).toEqual(['ICE1', 'ICE2', 'ICE3']);
     expect(await read(1)).toMatchObject({ planVersion: 1, sourceChange: 'missing' });
+    await expect(buy(1, 'B')).rejects.toMatchObject({ metadata: { cause: 'timetable' } });
     expect(await problems()).toMatchObject([
       { kind: 'runs-off-sale', message: expect.stringContaining('3 trains') },
     ]);

@@ -158,6 +158,8 @@ export function nextStepOf({ reason, metadata, message }: RailkvError): string {
   const { clusterId, suspended, skipped, cause } = metadata;
   if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
   if (cause === 'recovery') return 'see the recovery procedure in docs/disasters.md#lost-quorum';
+  if (cause === 'timetable')
+    return 'choose another train; railkv status shows how to put this one on sale again';
   if (metadata['weakerRead'] !== undefined)
     return 'check railkv status; or, with railkv kv get, kv scan or order, add --read stale to accept data that may be out of date';
   if ((suspended ?? skipped) !== undefined)

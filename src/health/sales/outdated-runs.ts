@@ -41,7 +41,7 @@ function offSaleProblems(runs: readonly RunSummary[]): Problem[] {
     ([change, some]) => `${WHY[change]} ${nameRuns(some)}`,
   );
   const { line, train, date } = first.run;
-  const resolve = `railkv run resolve --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --other-day --keep`;
+  const resolve = `railkv run resolve --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --keep`;
   return [
     {
       kind: 'runs-off-sale',

@@ -157,7 +157,7 @@ export const refuseCancelled = (why: string): Result =>
 
 export const refuseOutdated = (): Result =>
   refuseWith('SALE_CLOSED', 'the sale is paused, because the timetable of this run has changed', {
-    timetableChanged: 'true',
+    cause: 'timetable',
   });
 
 /** It reuses the reason SALE_CLOSED, because a released SDK would treat an unknown reason as an unknown outcome. */

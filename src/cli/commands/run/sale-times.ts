@@ -62,6 +62,13 @@ export function addSaleTimes(sale: Command, cli: Cli) {
   return command;
 }
 
+function whyClosed({ cancelled, sourceChange }: RunDetail): string {
+  if (cancelled) return 'the train is cancelled';
+  return sourceChange
+    ? 'the train is off sale until the change of its timetable is applied'
+    : 'the sale stays closed until railkv sale open';
+}
+
 /** The opening time of each stop. 0 means that the sale is open from publication. */
 const openingTimes = ({ stops }: RunDetail, sale: SaleTimes): number[] =>
   stops.map((_, at) => saleOpensMs(sale, at));
@@ -107,9 +114,7 @@ function present(
   });
   const never = stops.filter(({ opensMs, closesMs }) => opensMs >= closesMs).map(({ name }) => name);
   const warnings = [
-    ...(open
-      ? []
-      : [detail.cancelled ? 'the train is cancelled' : 'the sale stays closed until railkv sale open']),
+    ...(open ? [] : [whyClosed(detail)]),
     ...(never.length === 0 ? [] : [`the sale closes before it opens at ${never.join(', ')}`]),
   ];
   const closes =

@@ -38,6 +38,9 @@ export function addShow(timetable: Command, cli: Cli): void {
   );
 }
 
+const whyOffSale = ({ suspension, sourceChange }: RunDetail): string =>
+  suspension ? 'suspended' : sourceChange ? `off sale (timetable: ${sourceChange})` : 'closed';
+
 function present(
   { json }: FoundRun,
   detail: RunDetail,
@@ -69,7 +72,7 @@ function present(
     ]),
     colours,
   );
-  const title = `${colours.bold(trainLabelOf({ run, trainName: json.trainName }))}  ${run.date}  line ${run.line}  plan ${detail.planVersion}  ${detail.open ? colours.green('on sale') : colours.yellow(detail.suspension ? 'suspended' : 'closed')}\n`;
+  const title = `${colours.bold(trainLabelOf({ run, trainName: json.trainName }))}  ${run.date}  line ${run.line}  plan ${detail.planVersion}  ${detail.open ? colours.green('on sale') : colours.yellow(whyOffSale(detail))}\n`;
   return {
     human: `${title}${table}`,
     aside: asideColours.dim(
@@ -79,6 +82,7 @@ function present(
       ...json,
       planVersion: detail.planVersion,
       open: detail.open,
+      ...(detail.sourceChange && { sourceChange: detail.sourceChange }),
       timezone,
       stops: stops.map((stop) => ({
         station: stop.station,

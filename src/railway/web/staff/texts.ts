@@ -118,6 +118,7 @@ export const TEXTS_IN = byLanguage({
   ),
   arrived: both('Arrived', '已到达'),
   cancelled: both('Cancelled', '已停运'),
+  timetableChanged: both('Off sale: timetable changed', '时刻表变更，暂停售票'),
   reportedCancelled: both('Suspended', '停运待确认'),
   statusUnknown: both('Unknown', '状态未知'),
   seatsSold: both(

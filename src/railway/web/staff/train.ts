@@ -101,6 +101,7 @@ export function statusBadge({ texts, nowMs }: Page, run: RunDetail): Html {
   if (run.cancelled) return badge('bad', texts.cancelled);
   if (run.suspension) return badge('bad', texts.reportedCancelled);
   if (progressAt(run, nowMs).stopsReached === run.stops.length) return badge('plain', texts.arrived);
+  if (run.sourceChange) return badge('warn', texts.timetableChanged);
   const minutes = delayMinutesOf(run);
   return minutes > 0 ? badge('warn', texts.late(minutes)) : badge('good', texts.onTime);
 }

@@ -100,13 +100,14 @@ function delay(run: RunDetail): Content {
 
 /** A run is on sale while a ticket can be bought from at least one of its stops. */
 function saleState(
-  { cancelled, suspension, open, sale, stops, dayStartMs }: RunDetail,
+  { cancelled, suspension, sourceChange, open, sale, stops, dayStartMs }: RunDetail,
   nowMs: number,
 ): Content {
   if (cancelled) return pill({ text: 'cancelled', tone: 'bad' });
   if (suspension) return pill({ text: 'suspended', tone: 'bad' });
   const lastBoardingMs = dayStartMs + 1_000 * (stops.at(-2)?.departureS ?? 0);
   if (nowMs >= lastBoardingMs) return 'departed';
+  if (sourceChange) return pill({ text: 'timetable changed', tone: 'warn' });
   if (!open || nowMs >= saleClosesMs(sale, lastBoardingMs))
     return pill({ text: 'sale closed', tone: 'warn' });
   return stops.slice(0, -1).every((_, at) => nowMs < saleOpensMs(sale, at)) ? 'not on sale yet' : 'on sale';

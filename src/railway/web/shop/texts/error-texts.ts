@@ -275,7 +275,7 @@ export function errorText(error: RailkvError, language: Language): string {
 function pausedSales(cause: string | undefined): readonly [string, string] | undefined {
   if (cause === 'restore')
     return ['Sales are paused for all trains. Please try again later.', '所有车次暂停售票，请稍后重试。'];
-  if (cause === 'recovery')
+  if (cause === 'recovery' || cause === 'timetable')
     return ['Sales are paused for this train. Please try again later.', '该车次暂停售票，请稍后重试。'];
   return undefined;
 }
