@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type GroupChangeProgress, RailkvError, type Route } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { pb } from '../../../proto/index.js';
 import { type FakeApis, type Ran, runWith } from '../../testing/fakes.js';
 import { sampleRoute } from '../../testing/samples.js';
 
@@ -31,7 +32,10 @@ class Cluster {
     return {
       operations: {
         nodes: () =>
-          Promise.resolve({ nodes: [], replication: { defaultAckQuorum: this.defaultAckQuorum } } as never),
+          Promise.resolve({
+            nodes: [],
+            replication: new pb.Replication({ defaultAckQuorum: this.defaultAckQuorum }),
+          } as never),
         setReplication: ({ ackQuorum = 0 }, options) => {
           if (this.failure) return Promise.reject(this.failure);
           if (options?.dryRun !== true) this.defaultAckQuorum = ackQuorum;
