@@ -86,16 +86,18 @@ export function commonCalls(
 ): (readonly [number, number])[] {
   const offsetS = (one.dayStartMs - other.dayStartMs) / 1_000;
   const calls: (readonly [number, number])[] = [];
+  let next = 0;
   for (const [at, call] of one.stops.entries()) {
-    const after = calls.at(-1)?.[1] ?? -1;
-    const index = other.stops.findIndex(
-      (same, each) =>
-        each > after &&
-        isSameStation(call, same) &&
-        (Math.abs(offsetS + call.arrivalS - same.arrivalS) <= toleranceS ||
-          Math.abs(offsetS + call.departureS - same.departureS) <= toleranceS),
-    );
-    if (index >= 0) calls.push([at, index]);
+    const [arrivalS, departureS] = [offsetS + call.arrivalS, offsetS + call.departureS];
+    for (let each = next; each < other.stops.length; each += 1) {
+      const same = other.stops[each]!;
+      // The times are compared first, because that is much cheaper than comparing the names.
+      const shiftS = Math.min(Math.abs(arrivalS - same.arrivalS), Math.abs(departureS - same.departureS));
+      if (shiftS > toleranceS || !isSameStation(call, same)) continue;
+      calls.push([at, each]);
+      next = each + 1;
+      break;
+    }
   }
   return calls;
 }

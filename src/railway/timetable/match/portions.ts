@@ -163,6 +163,7 @@ class Portions {
   /** The plans that differ from the feed's, by the `idOf` their run. Undefined if the run is neither published nor amended. */
   readonly changed = new Map<string, PlannedRun | undefined>();
   readonly #unmatched: Index;
+  readonly #keys = new WeakMap<Claim, readonly string[]>();
   readonly #calls = new CallIndex(callsOf);
   #days: { readonly claims: readonly Claim[]; readonly index: Index }[] = [];
 
@@ -173,7 +174,10 @@ class Portions {
   /** Adds the trains of the next date, and decides those of the date before. */
   add(trains: readonly Train[], detailOf: DetailOf): void {
     const claims = claimsOf(trains, detailOf);
-    this.#days = [...this.#days.slice(-2), { claims, index: groupBy(claims, keysOf) }];
+    this.#days = [
+      ...this.#days.slice(-2),
+      { claims, index: groupBy(claims, (claim) => this.#keysOf(claim)) },
+    ];
     const stopsOf = ({ wanted }: Claim): number => wanted?.stops.length ?? 0;
     for (const claim of this.#days.at(-2)?.claims.toSorted((a, b) => stopsOf(b) - stopsOf(a)) ?? [])
       if (claim.wanted !== undefined) this.#decide(claim, claim.wanted);
@@ -183,10 +187,14 @@ class Portions {
     this.add([], () => undefined);
   }
 
+  #keysOf(claim: Claim): readonly string[] {
+    return this.#keys.getOrInsertComputed(claim, keysOf);
+  }
+
   #decide(claim: Claim, wanted: PlannedRun): void {
     const indexes = [this.#unmatched, ...this.#days.map(({ index }) => index)];
     const near = new Set<Claim>();
-    for (const key of keysOf(claim))
+    for (const key of this.#keysOf(claim))
       for (const index of indexes) {
         // Only an unmatched run can be stale.
         const reachS = index === this.#unmatched ? MOVED_MS_MAX / 1_000 : SAME_TIME_S;
