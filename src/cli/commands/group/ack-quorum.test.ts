@@ -42,6 +42,10 @@ class Cluster {
           return Promise.resolve({} as never);
         },
       },
+      tickets: {
+        lines: () =>
+          Promise.resolve([...this.groups.keys()].map((group) => ({ line: `l${group}`, name: '' }) as never)),
+      },
       cluster: {
         routes: (query) =>
           Promise.resolve(
@@ -195,10 +199,10 @@ describe('railkv group set-ack-quorum for many groups', () => {
 
   it('selects groups by line or number, and rejects unknown ones', async () => {
     const cluster = new Cluster([[6, 3, 1]]);
-    await cluster.run('2', '--line', 'l2,l3', '--yes');
+    await cluster.run('2', '--line', 'l2,L3', '--yes');
     await cluster.run('2', '--groups', '5', '--yes');
     expect(cluster.ackQuorums()).toEqual([1, 1, 2, 2, 1, 2]);
-    expect((await cluster.run('2', '--line', 'nowhere')).stderr).toContain('there is no line nowhere');
+    expect((await cluster.run('2', '--line', 'nowhere')).stderr).toContain('the cluster has no line nowhere');
     expect((await cluster.run('2', '--groups', '9')).stderr).toContain('no group 9');
     for (const wrong of [
       ['2'],

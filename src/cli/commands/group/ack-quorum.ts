@@ -6,7 +6,6 @@
 import type { Command } from '@commander-js/extra-typings';
 import {
   type GroupChangeProgress,
-  type Line,
   type RailkvClient,
   RailkvError,
   type Route,
@@ -16,6 +15,7 @@ import { inParallel } from '../../../env/in-parallel.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { isShared } from '../../../rules/cluster/line-ranges.js';
+import { lineNamed } from '../../../rules/trains/named-lines.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -249,16 +249,13 @@ async function routesOf(
       .filter((each) => each !== '');
   const found = new Map<number, Route>();
   if (line !== undefined) {
-    let known: readonly Line[] | undefined;
-    for (const name of names(line)) {
-      const held = await client.cluster.routes({ lines: [name] }, call);
-      if (held.length === 0) throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${name}`);
-      for (const route of held.filter(({ range }) => isShared(range))) {
-        known ??= await client.tickets.lines(call);
-        refuseNeighbours(name, route.group, linesSharing(route, known), names(line));
+    const known = await client.tickets.lines(call);
+    const named = names(line).map((name) => lineNamed(known, name).line);
+    for (const id of named)
+      for (const route of await client.cluster.routes({ lines: [id] }, call)) {
+        if (isShared(route.range)) refuseNeighbours(id, route.group, linesSharing(route, known), named);
+        found.set(route.group, route);
       }
-      for (const route of held) found.set(route.group, route);
-    }
   } else {
     const all = await client.cluster.routes(undefined, call);
     const wanted = groups === undefined ? undefined : names(groups).map(groupNumber);
@@ -278,14 +275,13 @@ async function routesOf(
   return [...found.values()].sort((a, b) => a.group - b.group);
 }
 
-/** @throws CommandFailed unless the line is one of a shared group's lines, and all of those are named */
+/** @throws CommandFailed unless all lines of the shared group are named */
 function refuseNeighbours(
   line: string,
   group: number,
   sharing: readonly string[],
   named: readonly string[],
 ): void {
-  if (!sharing.includes(line)) throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${line}`);
   const others = sharing.filter((each) => !named.includes(each));
   if (others.length > 0)
     throw new CommandFailed(
