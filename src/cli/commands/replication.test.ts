@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { OperationsApi } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { pb } from '../../proto/index.js';
 import { runWith } from '../testing/fakes.js';
 
 /** Voters, ack quorum, wanted voters and wanted ack quorum. */
@@ -28,12 +29,12 @@ function cluster(
     nodes: () => {
       if (writes.length > 0) at = Math.min(at + 1, views.length - 1);
       const [placement, data] = views[at] ?? [ONE, ONE];
-      const replication = {
+      const replication = new pb.Replication({
         defaultReplicas: data[2],
         defaultAckQuorum: data[3],
         shapes: [shape(placement, [0]), shape(data, [1, 2])],
         stalled: more.stalled ? [{ group: 2, text: 'no other node can take a replica: add a node' }] : [],
-      };
+      });
       return Promise.resolve({ nodes: [], settings: { maintenance: { on: more.on } }, replication } as never);
     },
     setReplication: (asked, { dryRun } = {}) => {

@@ -3,6 +3,7 @@ import { type FakeApis, fakeClient, runWith } from '../../cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../../cli/testing/samples.js';
 import type { GroupStatus, KeyRange, NodeStatus, Route } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { pb } from '../../proto/index.js';
 import { lineKey, prefixEnd, SPACE_PLAIN, trainKey } from '../../proto/keys.js';
 import { diagnose, inBoth } from './diagnosis.js';
 import { examine } from './examination.js';
@@ -53,7 +54,8 @@ function apisOf(fault: Fault): FakeApis {
       },
     },
     operations: {
-      nodes: () => Promise.resolve({ nodes: [], replication: fault.replication } as never),
+      nodes: () =>
+        Promise.resolve({ nodes: [], replication: new pb.Replication(fault.replication) } as never),
       operators: () => Promise.resolve({ operators: [], more: false } as never),
     },
     tickets: {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runWith } from '../../cli/testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../../cli/testing/samples.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { pb } from '../../proto/index.js';
 import { NODE_HEALTHS } from '../../proto/placement-names.js';
 import { replicationOf } from './replication.js';
 
@@ -24,7 +25,7 @@ async function status(replication: object, { nodes = 3, leader = 1 }: Seen = {})
     },
     tickets: sampleTimetable(),
     operations: {
-      nodes: () => Promise.resolve({ nodes: listed, replication } as never),
+      nodes: () => Promise.resolve({ nodes: listed, replication: new pb.Replication(replication) } as never),
       operators: () => Promise.resolve({ operators: [], more: false } as never),
     },
   });
@@ -75,5 +76,5 @@ it('counts a joined node as unavailable only after its first report', () => {
     { node: { ...joined, nodeId: 'new', healthSinceMs: 5 } },
     { node: { ...joined, nodeId: 'dead', healthSinceMs: 9 } },
   ];
-  expect(replicationOf({ nodes, replication: {} } as never)?.unavailable).toEqual(['dead']);
+  expect(replicationOf({ nodes } as never)?.unavailable).toEqual(['dead']);
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { GroupChange, GroupChangeProgress, RunSummary } from '../../../client/index.js';
 import { RailkvError } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { pb } from '../../../proto/index.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { boundaryKey } from '../../../rules/cluster/boundary.js';
 import { type FakeApis, FakeTerminal, runWith } from '../../testing/fakes.js';
@@ -93,7 +94,7 @@ describe('railkv group show', () => {
   };
   const show = (
     placementLeader: number,
-    explainGroup: () => Promise<unknown>,
+    explained: () => Promise<pb.ExplainGroupResponse.$Properties>,
     tickets: FakeApis['tickets'] = {},
   ) =>
     runWith(['group', 'show', '2'], {
@@ -107,7 +108,7 @@ describe('railkv group show', () => {
           );
         },
       },
-      operations: { explainGroup: explainGroup as never },
+      operations: { explainGroup: async () => new pb.ExplainGroupResponse(await explained()) },
     });
 
   it('prints the wanted state, the pin and the requests', async () => {

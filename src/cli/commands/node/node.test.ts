@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type OperationsApi, RailkvError } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { pb } from '../../../proto/index.js';
 import { type FakeApis, FakeTerminal, runWith } from '../../testing/fakes.js';
 import { sampleNode } from '../../testing/samples.js';
 
@@ -63,7 +64,10 @@ describe('railkv node', () => {
     [{ votersAlive: 1, goesOn: false }, 'at least one of them cannot sell'],
   ])('counts a failure of the leader when it drains with ack quorum 1 and %j', async (impact, expected) => {
     const groups = [{ ...ARITHMETIC.groups[0], ackQuorum: 1, needed: 1, ...impact }];
-    const operations = { ...changing('drain').operations, drain: () => answer({ arithmetic: { groups } }) };
+    const operations = {
+      ...changing('drain').operations,
+      drain: () => answer({ arithmetic: new pb.QuorumArithmetic({ groups }) }),
+    };
     expect((await runWith(['node', 'drain', 'n2', '--dry-run'], { operations })).stderr).toContain(expected);
   });
 
@@ -79,7 +83,12 @@ describe('railkv node', () => {
   });
 
   const outage = 'stopping n2 would stop group 2, because n3 is unavailable';
-  const STOPPING = { outage, leaders: 1, blocked: 1, groups: [{ ...ARITHMETIC.groups[0], goesOn: false }] };
+  const STOPPING = new pb.QuorumArithmetic({
+    outage,
+    leaders: 1,
+    blocked: 1,
+    groups: [{ ...ARITHMETIC.groups[0], goesOn: false }],
+  });
 
   it.each([
     [0, []],
