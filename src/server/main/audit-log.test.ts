@@ -21,8 +21,10 @@ import { DAY_MS } from '../../rules/dates.js';
 import { DEFAULT_LIMITS } from '../config/limits.js';
 import { type AuditLimits, AuditLog } from './audit-log.js';
 
-const directory = temporaryFolder();
-beforeEach(() => mkdirSync(directory, { recursive: true }));
+let directory = '';
+beforeEach(() => {
+  directory = temporaryFolder();
+});
 
 const rotatingAt = (fileBytes: number, more: Partial<AuditLimits> = {}): AuditLimits => ({
   ...DEFAULT_LIMITS,

@@ -80,7 +80,7 @@ describe('a machine that joins', () => {
           : enter(...call);
       },
     });
-    const parts = { ...partsOf(client), say: (text: string) => void said.push(text) };
+    const parts = { ...partsOf(client), print: (text: string) => void said.push(text) };
     expect(await joinCluster(parts)).toMatchObject({ node: { phase: 'made', peer: '127.0.0.1:1' } });
     expect(said).toEqual([expect.stringContaining('n3 has not been silent'), 'node n1 joined cluster c-1']);
   });
