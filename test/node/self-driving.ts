@@ -17,6 +17,8 @@ export function selfDriving(cluster: Cluster, api: TicketsApi): TicketsApi {
     'publish',
     'run',
     'buy',
+    'hold',
+    'confirm',
     'setSale',
     'setDelays',
     'amend',

@@ -372,6 +372,33 @@ describe('a run that contradicts its feed', () => {
     expect(await problems()).toEqual([]);
   });
 
+  it('confirms no hold while the feed has dropped it, and names every way out in status', async () => {
+    const hold = (n: number) =>
+      tickets.hold({
+        train: `ICE${n}`,
+        date: DATE,
+        from: 'K',
+        to: 'B',
+        class: 'second',
+        passengers: ['p'],
+        holdMs: 600_000,
+      });
+    const [dropped, retimed] = [await hold(1), await hold(2)];
+    await byStaff(3, await shifted(3, 60));
+    setTrains({ 1: [], 2: LATE_AT_D, 3: LATE_AT_D });
+    await importFeed();
+    await expect(tickets.confirm(dropped.reference)).rejects.toMatchObject({
+      metadata: { cause: 'timetable' },
+    });
+    expect(await tickets.confirm(retimed.reference)).toMatchObject({ state: 'sold' });
+    expect((await problems())[0]?.next).toMatch(
+      /import FEED .*--amend.* ICE3 .*--keep run.*--keep timetable/,
+    );
+    setTrains();
+    await importFeed();
+    expect(await tickets.confirm(dropped.reference)).toMatchObject({ state: 'sold' });
+  });
+
   it('takes each new timetable, and keeps the coach that staff have added in between', async () => {
     setTrains({ 1: LATE_AT_D });
     await importFeed(AMEND);

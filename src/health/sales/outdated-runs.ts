@@ -42,15 +42,18 @@ function offSaleProblems(runs: readonly RunSummary[]): Problem[] {
   );
   const { line, train, date } = first.run;
   const resolve = `railkv run resolve --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --keep`;
+  const steps = [
+    runs.some(({ sourceChange }) => sourceChange !== 'conflict') && `to apply the changes: ${IMPORT} --amend`,
+    `to sell a train as it is: ${resolve} run`,
+    first.sourceChange === 'conflict' &&
+      `to let the next import replace the change by staff: ${resolve} timetable`,
+  ];
   return [
     {
       kind: 'runs-off-sale',
       subject: 'timetable',
       message: `${plural(runs.length, 'train')} ${runs.length === 1 ? 'is' : 'are'} off sale: ${causes.join('; ')}`,
-      next:
-        first.sourceChange === 'conflict'
-          ? `to sell the train as it is: ${resolve} run; to let the next import replace the change by staff: ${resolve} timetable`
-          : `to apply the changes: ${IMPORT} --amend; to sell a train as it is: ${resolve} run`,
+      next: steps.filter((step) => step !== false).join('; '),
     },
   ];
 }

@@ -58,9 +58,12 @@ export const hasConflict = ({ pending, byStaff }: SourcePart): boolean => pendin
 export const hasPendingChange = ({ stops, coaches }: SourceRecord): boolean =>
   stops.pending !== '' || coaches.pending !== '';
 
+/** Whether the source lacks the run, also if staff have changed its stops. */
+export const isDropped = ({ stops }: SourceRecord): boolean => stops.pending === MISSING;
+
 export function pendingChangeOf(record: SourceRecord): SourceChange | undefined {
   if (PARTS.some((part) => hasConflict(record[part]))) return 'conflict';
-  if (record.stops.pending === MISSING) return 'missing';
+  if (isDropped(record)) return 'missing';
   return hasPendingChange(record) ? 'changed' : undefined;
 }
 

@@ -9,7 +9,6 @@ import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import { refuseSaleTime } from '../runs/sale-times.js';
-import { refuseSkipped } from '../runs/skips.js';
 import type { ApplyingCommand } from './applying.js';
 import { findOrder, isRecord, refuseHold, show } from './order-commands.js';
 import { aboutOrder, refuseStep } from './order-refusals.js';
@@ -51,7 +50,6 @@ function refuseExtension(
   const offSale =
     refuseHold(at, run, order) ??
     (run.closed ? refuse('SALE_CLOSED') : undefined) ??
-    refuseSkipped(run.skips, plan, plan.stretchOf(order)) ??
     (run.sale && refuseSaleTime(run.sale, plan, plan.stretchOf(order).fromStop, at.nowMs));
   if (offSale !== undefined) return offSale;
   const departureMs = departureOf(order, plan);

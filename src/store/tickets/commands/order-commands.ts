@@ -11,9 +11,10 @@ import { PAID, sumOf } from '../orders/money.js';
 import { HELD, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
 import { departureOf, journeyOf } from '../orders/order-times.js';
-import { type Result, refuse, refuseSuspended, refuseWith } from '../refusals.js';
+import { type Result, refuse, refuseOutdated, refuseSuspended, refuseWith } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
+import { refuseSkipped } from '../runs/skips.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { requestFeeRefund } from './links/review.js';
@@ -63,13 +64,16 @@ export function refuseOldSender(run: Run, caller: string, command: pb.Command): 
 }
 
 /**
- * Refuses to turn a hold into a sale if its train is due to have left the boarding stop, or is suspended. A payment that arrives is
- * still accepted.
+ * Refuses to turn a hold into a sale if its train is due to have left the boarding stop, is suspended, is dropped by its source, or
+ * skips one of its stops. A payment that arrives is still accepted.
  */
 export function refuseHold(at: Applying, run: Run, order: Order): Result | undefined {
   if (!at.rules.refusesDepartedHolds || order.states[0] !== HELD) return undefined;
-  if (at.nowMs >= departureOf(order, run.presentPlan)) return refuse('DEPARTED');
-  return run.suspension && refuseSuspended(run.suspension.reason);
+  const plan = run.presentPlan;
+  if (at.nowMs >= departureOf(order, plan)) return refuse('DEPARTED');
+  if (run.suspension !== undefined) return refuseSuspended(run.suspension.reason);
+  if (run.isDroppedBySource) return refuseOutdated();
+  return run.skips && refuseSkipped(run.skips, plan, plan.stretchOf(order));
 }
 
 /** Confirms or cancels a hold. */

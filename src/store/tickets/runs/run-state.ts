@@ -5,7 +5,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
-import { hasPendingChange, type SourceRecord } from '../../../rules/trains/source-record.js';
+import { hasPendingChange, isDropped, type SourceRecord } from '../../../rules/trains/source-record.js';
 import { sourceRecordFrom } from '../../../rules/trains/source-wire.js';
 import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { RowKey } from '../../state/bucket.js';
@@ -60,6 +60,11 @@ export abstract class RunState {
   /** Whether the run's source has a change that is not applied. */
   get contradictsSource(): boolean {
     return this.#source !== undefined && hasPendingChange(this.#source);
+  }
+
+  /** Whether that change is that the source lacks the run. */
+  get isDroppedBySource(): boolean {
+    return this.#source !== undefined && isDropped(this.#source);
   }
 
   /** Whether the run is off sale for either reason. */

@@ -330,9 +330,7 @@ export class ReferenceModel {
     const [departure = 0] = this.plan.times(order.from, order.to) ?? [];
     const offSale =
       this.#predictHold(order) ??
-      (this.open && !this.plan.skipsAnEnd(order.from, order.to)
-        ? this.plan.predictSale(order.from, departure, this.now)
-        : 'SALE_CLOSED');
+      (this.open ? this.plan.predictSale(order.from, departure, this.now) : 'SALE_CLOSED');
     if (offSale !== undefined) return offSale;
     const until = this.now + (holdMs ?? 0);
     const isAllowed = until <= departure && until <= order.createdMs + LONGEST_HOLD;
@@ -342,7 +340,9 @@ export class ReferenceModel {
   /** Predicts why a hold may not become a sale. */
   #predictHold({ from, to }: ModelOrder): string | undefined {
     if (this.now >= (this.plan.times(from, to)?.[0] ?? Number.POSITIVE_INFINITY)) return 'DEPARTED';
-    return this.plan.suspendedSince === undefined ? undefined : 'SALE_CLOSED';
+    return this.plan.suspendedSince === undefined && !this.plan.skipsAnEnd(from, to)
+      ? undefined
+      : 'SALE_CLOSED';
   }
 
   #predictPurchase(wanted: pb.Purchase.$Properties): string {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../../proto/index.js';
 import { LEVEL_32_ENTRY_FORMAT } from '../../../../proto/versions.js';
 import { SKIPPED_REASON } from '../../../../rules/trains/source-record.js';
-import { amend, delayed, purchase, STOPS, skipStops, suspend } from '../../testing/commands.js';
+import { amend, delayed, follow, purchase, STOPS, skipStops, suspend } from '../../testing/commands.js';
 import { Train } from '../../testing/train.js';
 
 let passengers = 0;
@@ -35,6 +35,18 @@ describe('a skipped stop', () => {
     expect([sales(train), train.order('a')]).toEqual([SKIPPED, order]);
     train.send(skipStops([]));
     expect([sales(train), train.run.skips]).toEqual([OPEN, null]);
+  });
+
+  it('lets no hold to or from it become a sale until it is taken back', () => {
+    const train = new Train();
+    const journeys = { to: [0, 1], from: [1, 3], past: [0, 2] } as const;
+    for (const [id, [from, to]] of Object.entries(journeys))
+      train.send(purchase({ passengers: [id], from, to, holdMs: 600_000 }, { requestId: id }));
+    const confirm = (id: string): string => train.send(follow('confirm', id));
+    train.send(skipStops([1]));
+    expect(['to', 'from', 'past'].map(confirm)).toEqual(SKIPPED);
+    train.send(skipStops([]));
+    expect(['to', 'from'].map(confirm)).toEqual(['done', 'done']);
   });
 
   it('stays on sale after a person has lifted it, until it is taken back and reported again', () => {
