@@ -19,6 +19,8 @@ describe('a stop without a time', () => {
     ['by the coordinates', ['0', '', '200'], STOPS, '08:06'],
     ['by the coordinates', ['0', '250', '200'], STOPS, '08:06'],
     ['by the coordinates', ['0', '0', '0'], STOPS, '08:06'],
+    ['by the coordinates', ['0', '0', '200'], STOPS, '08:06'],
+    ['by the coordinates', ['0', '200', '200'], STOPS, '08:06'],
     ['at even intervals', ['0', 'far', '200'], STOPS.replace('50.1,8', ','), '09:00'],
   ])('gets one %s with the distances %j, and is named', async (basis, [a, b, c], stops, time) => {
     const plan = await planOf({

@@ -122,7 +122,8 @@ function estimated(section: readonly Call[]): Call[] {
   };
   const { basis, legs, total } =
     [
-      measured('by shape_dist_traveled', (from, to) => to.distance - from.distance),
+      // Two stations with one distance are an error of the feed, which would give a journey that takes no time.
+      measured('by shape_dist_traveled', (from, to) => to.distance - from.distance || Number.NaN),
       measured('by the coordinates', (from, to) => distanceKm(from.station, to.station)),
     ].find((each) => Number.isFinite(each.total) && each.total > 0 && each.legs.every((leg) => leg >= 0)) ??
     measured('at even intervals', () => 1);
