@@ -264,6 +264,11 @@ describe('a source that was imported before it could be stored', () => {
     level = LEVEL_OF.sources;
   }
 
+  it('is announced for level 33 by the list of sources', async () => {
+    level = LEVEL_OF.sources - 1;
+    expect((await cli('sources')).stderr).toContain('from cluster level 33');
+  });
+
   it("changes no coach without a layout, and gives new dates those of each train's latest run", async () => {
     const seats = layout(3, 'lines: [hill]');
     await importedBefore(ALL, '--days', '2', ...seats, ...OPENS);

@@ -46,6 +46,14 @@ describe('sale', () => {
     expect(set).toEqual([[{ line: 'jingguang', train: 'G79', date: '2026-11-23' }, true]]);
   });
 
+  it('names the skipped stops, whose sale it does not open', async () => {
+    const run = async () => ({ stops: [{ name: 'Aport' }, { name: 'Bport' }], skippedStops: [1] }) as never;
+    const { stdout } = await runWith(['sale', 'open', '--train', 'G1', '--date', 'tomorrow'], {
+      tickets: { ...tickets([]), run },
+    });
+    expect(stdout).toMatch(/is open, but .* Bport .*: railkv run resume --train G1 --date 2026-11-23/);
+  });
+
   it('refuses a train that does not run', async () => {
     const ran = await runWith(['sale', 'open', '--train', 'G999', '--date', 'today'], {
       tickets: tickets([]),

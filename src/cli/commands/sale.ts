@@ -48,8 +48,12 @@ function addSetSale(sale: Command, cli: Cli, name: string, description: string, 
       const outdated = detail?.sourceChange
         ? `, but its timetable has changed, and it sells nothing until you import with --amend or keep the run: railkv run resolve ${flags} --keep run`
         : '';
+      const stops = detail?.skippedStops?.map((at) => detail.stops[at]?.name).join(', ');
+      const skipped = stops
+        ? `, but it sells nothing to or from ${stops} until you overrule the realtime feed: railkv run resume ${flags}`
+        : '';
       return {
-        human: `sale of ${title} ${replayed ? 'was set to' : 'is'} ${state}${suspended || outdated}\n`,
+        human: `sale of ${title} ${replayed ? 'was set to' : 'is'} ${state}${suspended || outdated || skipped}\n`,
         json: { ...json, open },
         replayed,
       };

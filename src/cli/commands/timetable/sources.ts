@@ -1,5 +1,6 @@
 /** `railkv timetable sources`: lists the feeds that the cluster knows, with the settings that their imports inherit. */
 import type { Command } from '@commander-js/extra-typings';
+import { LEVEL_OF } from '../../../proto/versions.js';
 import { describeSettings } from '../../../railway/timetable/sources/settings.js';
 import { type StoredSource, StoredSources } from '../../../railway/timetable/sources/stored-sources.js';
 import { SOURCE_KEYS } from '../../../rules/trains/source-keys.js';
@@ -26,7 +27,7 @@ export function addSources(parent: Command, cli: Cli): void {
       return {
         human: sources.map(renderSource).join(''),
         ...(sources.length === 0 && {
-          aside: 'no source is stored yet: the next import of a feed stores it\n',
+          aside: `no source is stored yet: from cluster level ${LEVEL_OF.sources}, the next import of a feed stores it\n`,
         }),
         json: { sources: sources.map(sourceJson) },
       };
