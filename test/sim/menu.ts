@@ -200,7 +200,7 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
       fault:
         'so many machines lost for good that groups, group 0 too, lose their quorum; an operator recovers them',
       kinds: ['lostQuorum'],
-      note: 'once all else was judged, in the middle of a sale that a ledger of its own judges',
+      note: 'once all else was judged, in the middle of a sale that the ledger of `--disasters` judges',
     },
   ],
   'Faults that last': [
