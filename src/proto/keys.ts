@@ -17,6 +17,9 @@ export const SPACE_PLAIN = 0x20;
 export const SERVICE_KEYS = { from: 'railkv/', to: 'railkv0' } as const;
 export const isServiceKey = (key: string): boolean => key.startsWith(SERVICE_KEYS.from);
 
+/** The keys in which timetable imports store their sources and findings. */
+export const IMPORT_KEYS = { from: 'railkv-timetable/', to: 'railkv-timetable0' } as const;
+
 /** The keys in which a deployment's periodic jobs record their last success: see jobs.ts. */
 export const JOB_KEYS = { from: 'railkv-jobs/', to: 'railkv-jobs0' } as const;
 

@@ -6,7 +6,7 @@ import { DELETE_PAGE_KEYS_MAX } from '../../proto/kv-txn.js';
 import { invalidArgument } from '../arguments.js';
 import type { Commands } from '../delivery/commands.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
-import { withoutServiceKeys } from './key-ranges.js';
+import { withoutOwnKeys } from './key-ranges.js';
 import type { KvDeletePrefixOptions, KvPrefixDeleted, KvScanOptions } from './kv-types.js';
 
 /** The most bytes of keys in one command, so that it fits into the smallest `limits.entryBytes`, which is 64 KiB. */
@@ -41,7 +41,7 @@ export async function deletePrefix(
     onProgress?.(deleted);
     return page.length - answer.keysLeft;
   };
-  for (const range of withoutServiceKeys({ prefix, from: '', to: '' }))
+  for (const range of withoutOwnKeys({ prefix, from: '', to: '' }))
     for await (const pairs of kv.scanPages({ ...range, ...call, read: 'linearizable', keysOnly: true })) {
       const keys = pairs.map(({ key }) => key);
       while (keys.length > 0) keys.splice(0, await deleteFirst(keys));

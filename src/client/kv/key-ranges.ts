@@ -1,6 +1,13 @@
 /** Converts the key selections of `kv.scan` and `kv.watch` into ranges. */
 
-import { compareKeys, endOfPrefix, isServiceKey, plainKey, SERVICE_KEYS } from '../../proto/keys.js';
+import {
+  compareKeys,
+  endOfPrefix,
+  IMPORT_KEYS,
+  isServiceKey,
+  plainKey,
+  SERVICE_KEYS,
+} from '../../proto/keys.js';
 import { plainKeyRange, plainPrefixRange } from '../../rules/cluster/changes.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { invalidArgument } from '../arguments.js';
@@ -31,15 +38,23 @@ export function boundsOf(range: KvRange): { readonly from: string; readonly to: 
   };
 }
 
-/** Returns the parts of a range before and after the services' keys, unless the range asks for those keys. */
-export function withoutServiceKeys(range: Required<KvRange>): readonly KvRange[] {
+/** Returns the parts of a range before and after the hidden keys, unless the range asks for those keys. */
+export function without(
+  hidden: { readonly from: string; readonly to: string },
+  range: Required<KvRange>,
+): readonly Required<KvRange>[] {
   const { prefix, from, to } = range;
-  if (!SERVICE_KEYS.from.startsWith(prefix) || isServiceKey(prefix) || isServiceKey(from)) return [range];
+  if (!hidden.from.startsWith(prefix) || prefix === hidden.from || from.startsWith(hidden.from))
+    return [range];
   return [
-    { prefix, from, to: to !== '' && isBefore(to, SERVICE_KEYS.from) ? to : SERVICE_KEYS.from },
-    { prefix, from: isBefore(from, SERVICE_KEYS.to) ? SERVICE_KEYS.to : from, to },
-  ];
+    { prefix, from, to: to !== '' && isBefore(to, hidden.from) ? to : hidden.from },
+    { prefix, from: isBefore(from, hidden.to) ? hidden.to : from, to },
+  ].filter((part) => part.to === '' || isBefore(part.from, part.to));
 }
+
+/** Leaves out the keys of the services and of timetable imports. */
+export const withoutOwnKeys = (range: Required<KvRange>): readonly KvRange[] =>
+  without(IMPORT_KEYS, range).flatMap((part) => without(SERVICE_KEYS, part));
 
 /**
  * Returns the encoded range of a watch.

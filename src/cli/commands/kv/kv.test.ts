@@ -23,7 +23,9 @@ describe('kv', () => {
   it("leaves the services' keys out of the table unless they are asked for", async () => {
     const scan = (options: KvScanOptions = {}) => {
       const { from, to } = boundsOf(options);
-      const keys = ['a', 'rail', 'railkv/x', 'z'].filter((key) => key >= from && (to === '' || key < to));
+      const keys = ['a', 'rail', 'railkv-timetable/x', 'railkv/x', 'z'].filter(
+        (key) => key >= from && (to === '' || key < to),
+      );
       return each(keys.slice(0, options.limit).map((key) => ({ key, ...entry(bytes('v')) })));
     };
     const listed = async (...args: string[]) =>
@@ -32,6 +34,7 @@ describe('kv', () => {
     expect(await listed('rail')).toEqual(['rail']);
     expect(await listed('--to', 'b')).toEqual(['a']);
     expect(await listed('railkv/')).toEqual(['railkv/x']);
+    expect(await listed('railkv-timetable/')).toEqual(['railkv-timetable/x']);
     expect(await listed('--keys')).toEqual(['a', 'rail', 'railkv/x', 'z']);
   });
 
@@ -109,13 +112,13 @@ describe('kv', () => {
     const terminal = new FakeTerminal();
     terminal.outIsTty = true;
     terminal.env = { NO_COLOR: '1' };
-    await runWith(['kv', 'scan', '--keys'], { kv: { scan } }, terminal);
+    await runWith(['kv', 'scan', 'a', '--keys'], { kv: { scan } }, terminal);
     await runWith(['kv', 'scan', 'a'], { kv: { scan } }, terminal);
     await runWith(['kv', 'get', 'a'], { kv: { get } }, terminal);
     expect(terminal.stdout).toBe(
       'a\\u001b]0;x\\u0007\\n\nKEY                  VALUE\na\\u001b]0;x\\u0007\\n  \\u001b[31m\none\n\\u001b[31mtwo\n',
     );
-    expect((await runWith(['kv', 'scan', '--keys'], { kv: { scan } })).stdout).toBe(`${key}\n`);
+    expect((await runWith(['kv', 'scan', 'a', '--keys'], { kv: { scan } })).stdout).toBe(`${key}\n`);
     expect((await runWith(['kv', 'get', 'a'], { kv: { get } })).stdout).toBe('one\n\u001b[31mtwo\n');
   });
 

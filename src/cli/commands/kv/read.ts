@@ -1,7 +1,8 @@
 /** The subcommands of `railkv kv` that read keys: `get`, `scan` and `watch`. */
 import type { Command } from '@commander-js/extra-typings';
 import type { KvApi, KvChange, KvPair, KvRange, ReadCallOptions } from '../../../client/index.js';
-import { withoutServiceKeys } from '../../../client/kv/key-ranges.js';
+import { without, withoutOwnKeys } from '../../../client/kv/key-ranges.js';
+import { IMPORT_KEYS } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { escapeControls, escapeControlsInLines } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -61,14 +62,14 @@ export function addScan(kv: Command, cli: Cli): void {
   addExamples(
     command,
     ['railkv kv scan user/', 'railkv kv scan user/ --from user/k', 'railkv kv scan --from a --to m -o json'],
-    "The table leaves out the services' own keys, unless the prefix or --from begins with railkv/.",
+    "The table leaves out the services' own keys, unless the prefix or --from begins with railkv/. The keys of timetable imports are listed only if one of these begins with railkv-timetable/.",
   );
   reading(command).action((prefix, values) =>
     cli.run(command, 'reads', async (invocation) => {
       const limit = parseCount(values.limit, '--limit', 1, 1_000_000);
       const range = { prefix: prefix ?? '', from: values.from ?? '', to: values.to ?? '' };
       const isTable = !invocation.json && values.keys !== true;
-      const ranges = isTable ? withoutServiceKeys(range) : [range];
+      const ranges = isTable ? withoutOwnKeys(range) : without(IMPORT_KEYS, range);
       const client = await invocation.client();
       // One extra key shows whether there is another page.
       const found = await scan(client.kv, ranges, limit + 1, { ...invocation.call, ...readOf(values) });

@@ -1,6 +1,6 @@
 /** `railkv kv export` and `railkv kv import`, which copy plain keys as JSON Lines. */
 import type { Command } from '@commander-js/extra-typings';
-import { withoutServiceKeys } from '../../../client/kv/key-ranges.js';
+import { withoutOwnKeys } from '../../../client/kv/key-ranges.js';
 import { inParallel } from '../../../env/in-parallel.js';
 import { TTL_MS_MAX, TTL_MS_MIN } from '../../../proto/kv-txn.js';
 import { addExamples, type Cli } from '../../cli.js';
@@ -24,7 +24,7 @@ export function addExport(kv: Command, cli: Cli): void {
   addExamples(
     command,
     ['railkv kv export > keys.jsonl', 'railkv kv export user/ --from user/k >> keys.jsonl'],
-    "An export is no snapshot: a key that changes meanwhile may have either value. To continue an interrupted export, remove an incomplete last line, and pass the last key as --from. The services' own keys are left out, unless the prefix begins with railkv/.",
+    'An export is no snapshot: a key that changes meanwhile may have either value. To continue an interrupted export, remove an incomplete last line, and pass the last key as --from. The keys of the services and of timetable imports are left out, unless the prefix begins with railkv/ or railkv-timetable/.',
   );
   command.action((prefix = '', { from = '' }) =>
     cli.run(command, 'reads', (invocation) => exportKeys(invocation, prefix, from)),
@@ -41,7 +41,7 @@ async function exportKeys(invocation: Invocation, prefix: string, from: string):
     lines = '';
     await terminal.flush?.(); // A slow reader slows the export, so that the output does not pile up in memory.
   };
-  for (const range of withoutServiceKeys({ prefix, from, to: '' }))
+  for (const range of withoutOwnKeys({ prefix, from, to: '' }))
     for await (const pair of kv.scan({ ...range, ...call })) {
       lines += renderJsonLine({ key: pair.key, ...entryJson(pair) });
       onProgress(++count);

@@ -62,9 +62,10 @@ export function addDel(kv: Command, cli: Cli): void {
     .description('Delete a key, or all keys with a prefix. Succeeds even if no such key exists.')
     .argument('<key>')
     .addOption(
-      new Option('--prefix', 'delete every key that begins with <key>, except those under railkv/').conflicts(
-        'requestId',
-      ),
+      new Option(
+        '--prefix',
+        'delete every key that begins with <key>, except those under railkv/ and railkv-timetable/',
+      ).conflicts('requestId'),
     );
   addExamples(
     command,
