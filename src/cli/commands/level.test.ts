@@ -48,6 +48,11 @@ describe('railkv level', () => {
     expect(stderr).toContain('raises the level to 32 despite the hold');
   });
 
+  it('says that a hold after the rise keeps no way back', async () => {
+    const { stderr } = await runWith(['level', 'hold'], clusterOf(33, new Set(), 33));
+    expect(stderr).toContain('cannot return to the previous release');
+  });
+
   it('warns that a hold after the last upgrade may be too late', async () => {
     const { stderr } = await runWith(['level', 'hold'], clusterOf(33, new Set()));
     expect(stderr).toContain('every node already supports level 33');

@@ -49,6 +49,10 @@ async function holdLevel(invocation: Invocation): Promise<Result> {
     invocation.note(
       `warning: this release raises the level to ${FLOOR_LEVEL} despite the hold, so save a snapshot with the cluster's own release before you upgrade.\n`,
     );
+  if (changed && level !== null && level > FLOOR_LEVEL)
+    invocation.note(
+      `note: the level has already risen to ${level}, so the hold helps only the next upgrade. The cluster cannot return to the previous release.\n`,
+    );
   if (changed && pending !== undefined)
     invocation.note(
       `warning: every node already supports level ${pending}, so a rise may have begun before the hold. Check the level with railkv status.\n`,
