@@ -35,11 +35,13 @@ export function addSources(parent: Command, cli: Cli): void {
   );
 }
 
-function renderSource({ id, lines, lastDate, settings }: StoredSource): string {
+function renderSource({ id, name, lines, lastDate, settings }: StoredSource): string {
   const named = [...lines.slice(0, LINES_SHOWN), ...(lines.length > LINES_SHOWN ? ['...'] : [])];
   return [
     `${id}: imported until ${lastDate}, on ${plural(lines.length, 'line')} (${named.join(', ')})\n`,
-    ...describeSettings(settings).map(([option, value]) => `  ${option.padEnd(18)} ${value}\n`),
+    ...[['--source', name] as const, ...describeSettings(settings)].map(
+      ([option, value]) => `  ${option.padEnd(18)} ${value}\n`,
+    ),
   ].join('');
 }
 
