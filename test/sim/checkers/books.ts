@@ -197,7 +197,7 @@ export class Books implements CanonListener {
       if (open !== run.open) this.changes.push(changeOf(open ? 'SALE_OPENED' : 'SALE_CLOSED', name));
       run.open = open;
     } else if (command.purchase) this.#bought(entry, run, key, command.purchase, answer.order ?? {});
-    else if (!command.setRunning) this.#changed(entry, run, key, command, answer);
+    else if (!command.setRunning && !command.skipStops) this.#changed(entry, run, key, command, answer);
   }
 
   #bought(
