@@ -124,7 +124,7 @@ export const BREAKS = {
   'unmatched-layout-names': {
     title:
       'A layout rule or a table of opening times is refused if it names a line, route, station or train that the feed has on no date.',
-    gain: 'A misspelt name sells no longer train, and opens no sale early. Case and accents are ignored.',
+    gain: 'A misspelt name cannot add coaches to a train or open a sale early. Case and accents are ignored.',
     step: 'Before the upgrade, run `railkv timetable import --dry-run` of 0.11 with your options and `--cluster`, and correct or remove the names that it lists.',
   },
   'realtime-stops-sales': {
