@@ -16,8 +16,8 @@ function fill(directory: string, leaveBytes: number): void {
   const file = openSync(join(directory, 'ballast'), 'a');
   try {
     for (;;) {
-      const { bavail, bsize } = statfsSync(directory);
-      const left = bavail * bsize - leaveBytes;
+      const { bavail, frsize } = statfsSync(directory);
+      const left = bavail * frsize - leaveBytes;
       if (left <= 0) break;
       writeSync(file, Buffer.alloc(Math.min(left, MIB)));
     }

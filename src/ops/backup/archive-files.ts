@@ -14,6 +14,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { ArchivedShare, ListedOrder, RunDetail, RunKey } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
+import { diskSpaceOf } from '../../env/disk-space.js';
 import { ARCHIVE_FORMAT } from '../../proto/versions.js';
 import { DAY_MS } from '../../rules/dates.js';
 import { isSecondarySoldSince } from '../../rules/orders/order-links.js';
@@ -89,11 +90,11 @@ export class ArchiveFolder implements ArchiveWriter {
       if (first !== undefined)
         for (let created = folder; created.startsWith(first); created = dirname(created))
           await syncFolder(dirname(created));
-      const { bavail, bsize } = await statfs(folder);
-      if (bavail * bsize < this.freeBytesMin)
+      const { freeBytes } = diskSpaceOf(await statfs(folder));
+      if (freeBytes < this.freeBytesMin)
         throw unwritable(
           this.directory,
-          `${formatBytes(bavail * bsize)} are free, and ${formatBytes(this.freeBytesMin)} are needed`,
+          `${formatBytes(freeBytes)} are free, and ${formatBytes(this.freeBytesMin)} are needed`,
         );
       await withTemporary(folder, async (path) => (await open(path, 'wx')).close());
     });

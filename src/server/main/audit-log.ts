@@ -6,6 +6,7 @@
 import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Audit } from '../../edge/identity/audit.js';
+import { diskSpaceOf } from '../../env/disk-space.js';
 import type { Env } from '../../env/env.js';
 import { PeriodicTask } from '../../env/periodic-task.js';
 import { AUTO, DEFAULT_LIMITS, LIMITS, type Limits } from '../config/limits.js';
@@ -80,8 +81,7 @@ export class AuditLog {
 
 function diskShareOf(directory: string): number {
   try {
-    const { blocks, bsize } = statfsSync(directory);
-    return Math.floor(blocks * bsize * DISK_SHARE);
+    return Math.floor(diskSpaceOf(statfsSync(directory)).totalBytes * DISK_SHARE);
   } catch {
     return 0; // The store reports a directory that is missing or unusable.
   }

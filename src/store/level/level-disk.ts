@@ -2,6 +2,7 @@
 
 import { mkdir, open, readdir, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { diskSpaceOf } from '../../env/disk-space.js';
 import { makePrivate, PRIVATE_FOLDER } from '../../env/private-files.js';
 import type { Disk, DiskProbe, Engine, SyncedFile } from '../engine.js';
 import { writeBufferBytes } from '../space-budget.js';
@@ -79,17 +80,15 @@ export class LevelDisk implements Disk {
   }
 
   async freeBytes(): Promise<number | undefined> {
-    const space = await this.#space();
-    return space && space.bavail * space.bsize;
+    return (await this.#space())?.freeBytes;
   }
 
   async totalBytes(): Promise<number | undefined> {
-    const space = await this.#space();
-    return space && space.blocks * space.bsize;
+    return (await this.#space())?.totalBytes;
   }
 
   #space() {
-    return statfs(this.directory).catch(() => undefined); // not every file system supports statfs
+    return statfs(this.directory).then(diskSpaceOf, () => undefined); // not every file system supports statfs
   }
 
   async removeFile(name: string): Promise<void> {
