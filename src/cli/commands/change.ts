@@ -25,6 +25,7 @@ import {
   timezoneOption,
 } from '../options.js';
 import { passOption, throughRooms } from '../orders/waiting-room.js';
+import type { Json } from '../output/json.js';
 import { parseSeats } from '../passengers.js';
 import { changedJourneyOptions, findOffer, orderResult, trainChoiceOf, viewOf } from '../purchase.js';
 import { canonicalReference, checkReference } from '../references.js';
@@ -115,7 +116,7 @@ async function change(
     if (!links.some((link) => link.relation === 'replaced-by' && link.reference === earlier)) throw error;
     return await finish(await client.orders.get(earlier, call));
   }
-  if (values.dryRun) return { human: `${describeQuote(quote)}\n`, json: { quote: { ...quote } } };
+  if (values.dryRun) return { human: `${describeQuote(quote)}\n`, json: { quote: quoteJson(quote) } };
   await agree(describeQuote(quote), values, invocation);
   const place = (passes: readonly string[]): Promise<PlacedOrder> =>
     settled(
@@ -127,10 +128,18 @@ async function change(
       values.buyer,
     );
   const shown = await finish(await throughRooms(client, values, invocation, place));
-  return { ...shown, json: { ...(shown.json as object), quote: { ...quote } } };
+  return { ...shown, json: { ...(shown.json as object), quote: quoteJson(quote) } };
 }
 
-function describeQuote({ paid, price, fee, toPay, back, currency }: ChangeQuote): string {
+const quoteJson = ({ fees = [], ...quote }: ChangeQuote): Json => ({
+  ...quote,
+  fees: fees.map((part) => ({ ...part })),
+});
+
+function describeQuote({ paid, price, fee, fees = [], toPay, back, currency }: ChangeQuote): string {
   const amount = (value: number): string => formatAmount(value, currency);
-  return `change: you pay ${amount(toPay)} and get back ${amount(back)} (old fare ${amount(paid)}, new fare ${amount(price)}, fee ${amount(fee)})`;
+  const parts = fees.map(
+    (part) => `${part.percent} % ${part.kind === 'change' ? 'for the change' : 'of the refunded difference'}`,
+  );
+  return `change: you pay ${amount(toPay)} and get back ${amount(back)} (old fare ${amount(paid)}, new fare ${amount(price)}, fee ${amount(fee)}${parts.length > 0 ? `: ${parts.join(' and ')}` : ''})`;
 }

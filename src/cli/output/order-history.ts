@@ -14,12 +14,14 @@ export function renderHistory(
   colours: Colours,
 ): string {
   return changes
-    .map(({ revision, kind, atMs, amount, currency, passengers, reason }) => {
+    .map(({ revision, kind, atMs, amount, currency, passengers, reason, delayS, staffNote }) => {
+      const why = [reason, staffNote].map((text) => (text === undefined ? '' : `  (${text})`)).join('');
+      const delay = delayS === undefined ? '' : `  ${Math.floor(delayS / 60)} min late`;
       const money = amount === undefined ? '' : `  ${formatAmount(amount, currency)}`;
       const whose = passengers === undefined ? '' : `  of ${passengers.join(', ')}`;
       const message = messages.find((each) => each.revision === revision);
       const delivery = message === undefined ? '' : `  ${colours.dim(deliveryText(message))}`;
-      return `  ${timeOf(fromZone, atMs)}  ${kind}${money}${whose}${reason === undefined ? '' : `  (${reason})`}${delivery}\n`;
+      return `  ${timeOf(fromZone, atMs)}  ${kind}${money}${delay}${whose}${why}${delivery}\n`;
     })
     .join('');
 }
@@ -62,15 +64,19 @@ export function historyJson({ order, refunds, changes, fromZone }: OrderView): {
       },
     }),
     ...(order.changes && {
-      changes: changes.map(({ revision, kind, atMs, amount, currency, passengers, reason }) => ({
-        revision,
-        kind,
-        at: isoIn(fromZone, atMs),
-        amount: amount ?? null,
-        ...(amount !== undefined && { currency }),
-        passengers: passengers ?? null,
-        ...(reason !== undefined && { reason }),
-      })),
+      changes: changes.map(
+        ({ revision, kind, atMs, amount, currency, passengers, reason, delayS, staffNote }) => ({
+          revision,
+          kind,
+          at: isoIn(fromZone, atMs),
+          amount: amount ?? null,
+          ...(amount !== undefined && { currency }),
+          passengers: passengers ?? null,
+          ...(reason !== undefined && { reason }),
+          ...(delayS !== undefined && { delayS }),
+          ...(staffNote !== undefined && { staffNote }),
+        }),
+      ),
     }),
   };
 }

@@ -76,7 +76,7 @@ export interface RefundRequest {
   readonly evenIfChecked?: boolean;
   /** The `waiver` of the refund record. */
   readonly waiver?: string;
-  /** Why staff waive the fee. The node writes it to its audit log. */
+  /** Who waives the fee, and why. The node writes it to its audit log, and to the order's history. */
   readonly reason?: string;
 }
 

@@ -37,6 +37,7 @@ const DEFAULT_LIST_LIMIT = 100;
 
 const linkToWire = (link: LinkRequest): pb.OrderLink.$Properties => ({
   ...link,
+  changeFees: [...(link.changeFees ?? [])],
   share: amountOf(link.share ?? 0, 'share'),
   refund: amountOf(link.refund ?? 0, 'refund'),
 });
@@ -124,6 +125,7 @@ export class Ledger {
           owed: amountOf(refund.owed, 'owed'),
           ...(refund.evenIfChecked && { evenIfChecked: true }),
           ...(refund.waiver && { waiver: refund.waiver }),
+          ...(refund.reason && { staffNote: refund.reason }),
         },
       }),
       audited,

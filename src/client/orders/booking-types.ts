@@ -51,6 +51,16 @@ export type ChangeRequest = TrainChoice &
     readonly passengers?: readonly string[];
   };
 
+/** One of the fees of a change. */
+export interface ChangeFeePart {
+  /** The fee for the `change` is charged on the old fares, and the `refund` fee on the difference that is returned. */
+  readonly kind: 'change' | 'refund';
+  /** The rate. */
+  readonly percent: number;
+  /** The fee, in the currency's smallest unit. */
+  readonly amount: number;
+}
+
 /** The cost of a ticket change. `paid + toPay` equals `price + fee + back`. */
 export interface ChangeQuote {
   /** The fares of the old tickets. */
@@ -59,6 +69,8 @@ export interface ChangeQuote {
   readonly price: number;
   /** The change fee, plus the refund fee on a difference in fares. */
   readonly fee: number;
+  /** The parts of `fee`. Absent if there is no fee, or if the order service is older than 0.11. */
+  readonly fees?: readonly ChangeFeePart[];
   /** The amount of the new payment: 0 if the old fares cover the new ones, and otherwise `price`. */
   readonly toPay: number;
   /** The amount that is refunded once the new tickets are sold. */

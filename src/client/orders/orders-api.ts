@@ -9,6 +9,8 @@ import type { Booking } from './booking-types.js';
 export interface SaleTerms {
   /** The refund fees. */
   readonly refund?: RefundTerms;
+  /** The fee for changing a ticket, as a percentage of its fare. Absent if it is 0. */
+  readonly changeFeePercent?: number;
   /** Who may use each reduced fare. `language` is absent if the railway gives one text for all languages. */
   readonly conditions: readonly {
     readonly kind: string;

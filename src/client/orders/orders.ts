@@ -101,9 +101,14 @@ export class Orders {
 
   /** Returns the terms under which tickets are sold at present. Show them to a buyer before the payment. */
   async terms(options: CallOptions = {}): Promise<SaleTerms> {
-    const { refundTerms, conditions } = await this.services.ask(ORDERS.fares, { journeys: [] }, options);
+    const { refundTerms, changeFeePercent, conditions } = await this.services.ask(
+      ORDERS.fares,
+      { journeys: [] },
+      options,
+    );
     return {
       ...(refundTerms.length > 0 && { refund: decodeRefundTerms(refundTerms) }),
+      ...(changeFeePercent && { changeFeePercent }),
       conditions: conditions.map(({ kind, language, text }) => ({
         kind,
         ...(language && { language }),

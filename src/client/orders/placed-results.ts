@@ -2,7 +2,7 @@
 
 import type { pb } from '../../proto/index.js';
 import { orderFrom } from '../tickets/ticket-results.js';
-import type { Booking, ChangeQuote } from './booking-types.js';
+import type { Booking, ChangeFeePart, ChangeQuote } from './booking-types.js';
 import type { PaymentLink, PlacedOrder, TripFares } from './orders-api.js';
 
 export const placedFrom = ({
@@ -49,7 +49,21 @@ const bookingFrom = ({
 export function changeQuoteFrom(quote: pb.ChangeQuote): ChangeQuote {
   const { paid, price, fee, toPay, back, currency } = quote;
   const waiver = quote.waiver as ChangeQuote['waiver'] | '';
-  return { paid, price, fee, toPay, back, currency, ...(waiver && { waiver }) };
+  const fees = quote.fees.map(({ kind, percent, amount }) => ({
+    kind: kind as ChangeFeePart['kind'],
+    percent,
+    amount,
+  }));
+  return {
+    paid,
+    price,
+    fee,
+    ...(fees.length > 0 && { fees }),
+    toPay,
+    back,
+    currency,
+    ...(waiver && { waiver }),
+  };
 }
 
 export const tripFaresFrom = (currency: string, { classes }: pb.JourneyFares): TripFares => ({

@@ -111,15 +111,26 @@ function linkFrom(link: pb.OrderLink): OrderLink {
     ...(returning && { returning }),
     ...(link.booking && { booking: link.booking }),
     ...(link.keepsChange && { keepsChange: true }),
+    ...(link.changeFees.length > 0 && { changeFees: [...link.changeFees] }),
     ...(lost && { lost }),
   };
 }
 
-function changeFrom({ kind, atMs, amount, passengerIds, reason }: pb.OrderChange): OrderChange {
+function changeFrom({
+  kind,
+  atMs,
+  amount,
+  passengerIds,
+  reason,
+  delayS,
+  staffNote,
+}: pb.OrderChange): OrderChange {
   const change: Writable<OrderChange> = { kind, atMs };
   if (amount) change.amount = amount;
   if (passengerIds.length > 0) change.passengers = [...passengerIds];
   if (reason) change.reason = reason;
+  if (delayS) change.delayS = delayS;
+  if (staffNote) change.staffNote = staffNote;
   return change;
 }
 

@@ -63,7 +63,7 @@ export interface AmendmentEffects {
   readonly reseated: OrderCount;
   /** The orders that end, because their journey is not served or because their class has too few seats left. */
   readonly withdrawn: OrderCount;
-  /** The fares that are refunded for the orders that end (`withdrawn`), in the smallest unit of each currency. */
+  /** The fares and the change fees that are refunded for the orders that end (`withdrawn`), in the smallest unit of each currency. */
   readonly refunds: readonly { readonly currency: string; readonly amount: number }[];
 }
 

@@ -37,6 +37,8 @@ export interface OrderLink {
   readonly booking?: string;
   /** On the new order of a change, present if its tickets still have their one change, because the railway forced every change so far. */
   readonly keepsChange?: true;
+  /** On the new order of a change, the fees that each ticket has cost for all its changes. They are recorded from cluster level 33. */
+  readonly changeFees?: readonly number[];
   /** Present if the secondary is a leg of the return trip. */
   readonly returning?: true;
   /** The forwarded amount that the primary took back and refunded, because a restore lost the other order. */
@@ -58,6 +60,7 @@ export type LinkRequest = Pick<
   | 'transferTimes'
   | 'booking'
   | 'keepsChange'
+  | 'changeFees'
 > & {
   /** On the order's first link, the latest arrival that reaches the next leg. The buyer is notified when a delay first exceeds it. */
   readonly arriveByMs?: number;

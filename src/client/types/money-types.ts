@@ -78,6 +78,10 @@ export interface OrderChange {
   readonly passengers?: readonly string[];
   /** For `withdrawn`, `retimed` and `reseated`, the reason of the amendment that caused the change. */
   readonly reason?: string;
+  /** For `delayed` and `delay reduced`, the journey's delay at that time, in seconds. It is recorded from cluster level 33. */
+  readonly delayS?: number;
+  /** For a refund without a fee by staff, their name and their reason. Only `staff.orders` has it, and not for an agency. */
+  readonly staffNote?: string;
 }
 
 /** A notification whose delivery was given up. */

@@ -81,8 +81,24 @@ const ORDER: Complete<Order> = {
     },
   },
   changes: [
-    { kind: 'sold', atMs: NOW, amount: 10_000, passengers: ['P1'], reason: 'paid' },
-    { kind: 'retimed', atMs: NOW, amount: 1, passengers: ['P1'], reason: 'works' },
+    {
+      kind: 'sold',
+      atMs: NOW,
+      amount: 10_000,
+      passengers: ['P1'],
+      reason: 'paid',
+      delayS: 600,
+      staffNote: 'clerk: goodwill',
+    },
+    {
+      kind: 'retimed',
+      atMs: NOW,
+      amount: 1,
+      passengers: ['P1'],
+      reason: 'works',
+      delayS: 60,
+      staffNote: 'clerk: error',
+    },
   ],
   told: 1,
   untold: [{ revision: 1, failure: 'no such address' }],
@@ -112,6 +128,7 @@ const ORDER: Complete<Order> = {
       returning: true,
       lost: 1,
       keepsChange: true,
+      changeFees: [1],
       booking: 'jinghu/G5/2026-12-01/o1',
     },
   ],
@@ -188,7 +205,7 @@ async function droppedBy(project: (view: OrderView) => unknown, omitted: string)
 const OF_A_CALL = 'replayed refunded';
 /** The provider's ids, the notifier's progress and the inputs of later decisions are of no use to a buyer. */
 const INTERNAL = `${OF_A_CALL} links.booking waiting.unpaid tickets.chosenSeat money.payment money.debts.number money.debts.payment money.debts.refund money.refundTerms
-  reviewMs links.transferTimes links.keepsChange
+  reviewMs links.transferTimes links.keepsChange links.changeFees
   told untold planVersion suspension.sinceMs waitUntilMs links.share links.refund links.untilMs links.departureMs links.returning links.lost`;
 /** Only the CLI's JSON has these details. */
 const DETAILS = `${INTERNAL} orderId from.stop to.stop tickets.checked.by suspension.atMs
@@ -214,7 +231,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
   it('in the events', async () => {
     const events = ({ order }: OrderView) =>
       messagesOf(order, 'alice').map((each) => eventOf(each, 'cluster'));
-    const omitted = `${DETAILS} soldBy external correctedBy from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
+    const omitted = `${DETAILS} changes.delayS changes.staffNote soldBy external correctedBy from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
       money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting trainName lineName headsign from.platform to.platform`;
     expect(await droppedBy(events, omitted)).toEqual([]);
   });
@@ -229,7 +246,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
       return await response.text();
     };
     const omitted = `${DETAILS} soldBy external run.line run.train run.date from.station to.station tickets.checked.atMs money.paid money.debts.failure
-      money.debts.note money.state createdMs changes.passengers delay.asOfMs`;
+      money.debts.note money.state createdMs changes.passengers changes.staffNote delay.asOfMs`;
     expect(await droppedBy(page, omitted)).toEqual([]);
     cluster.shutDown();
   });

@@ -58,19 +58,31 @@ export const changeFeesBack = (
     : 0;
 
 /** A party shares a fee by its fares, and the running total is rounded, so the shares add up. */
-function chargedChangeFees(old: Order): ChangeFee[] {
-  const shares = successorsOf(old).flatMap(({ passengers = [], amount, refund = 0, lost = 0 }) => {
-    const fares = sum(faresOf(old, passengers));
-    const fee = fares - amount - lost - refund;
-    const ofFirst = (count: number): number => {
-      const part = sum(faresOf(old, passengers.slice(0, count)));
-      return part === fares
-        ? fee
-        : Math.min(fee, percentageOf(part, (100 * fee) / fares, old.money?.currency ?? ''));
-    };
-    return passengers.map((passengerId, at) => ({ passengerId, amount: ofFirst(at + 1) - ofFirst(at) }));
-  });
-  return shares.filter(({ amount }) => amount > 0);
+function sharesOf(fee: number, old: Order, passengers: readonly string[]): ChangeFee[] {
+  const fares = sum(faresOf(old, passengers));
+  const ofFirst = (count: number): number => {
+    const part = sum(faresOf(old, passengers.slice(0, count)));
+    return part === fares
+      ? fee
+      : Math.min(fee, percentageOf(part, (100 * fee) / fares, old.money?.currency ?? ''));
+  };
+  return passengers.map((passengerId, at) => ({ passengerId, amount: ofFirst(at + 1) - ofFirst(at) }));
+}
+
+const chargedChangeFees = (old: Order): ChangeFee[] =>
+  successorsOf(old)
+    .flatMap(({ passengers = [], amount, refund = 0, lost = 0 }) =>
+      sharesOf(sum(faresOf(old, passengers)) - amount - lost - refund, old, passengers),
+    )
+    .filter(({ amount }) => amount > 0);
+
+/** The fees that each passenger has paid after a change at this `fee`. The new order records them for the total of a cancellation. */
+export function changeFeesAfter(fee: number, old: Order, passengers: readonly string[]): number[] {
+  const earlier = changedFrom(old)?.changeFees;
+  return sharesOf(fee, old, passengers).map(
+    ({ passengerId, amount }) =>
+      amount + (earlier?.[old.tickets.findIndex((ticket) => ticket.passengerId === passengerId)] ?? 0),
+  );
 }
 
 /**

@@ -18,9 +18,25 @@ export function quoteChange(
   const isWaived = waiver !== undefined && waiver !== 'just-paid';
   const changeFee = isWaived ? 0 : percentageOf(paid, changeFeePercent, currency);
   const difference = paid - changeFee - price;
-  const fee = changeFee + percentageOf(Math.max(0, difference), feePercent, currency);
+  const refundFee = percentageOf(Math.max(0, difference), feePercent, currency);
+  const fee = changeFee + refundFee;
+  const fees = (
+    [
+      { kind: 'change', percent: changeFeePercent, amount: changeFee },
+      { kind: 'refund', percent: feePercent, amount: refundFee },
+    ] as const
+  ).filter(({ amount }) => amount > 0);
   const toPay = difference < 0 ? price : 0;
-  return { paid, price, fee, toPay, back: paid + toPay - price - fee, currency, ...(isWaived && { waiver }) };
+  return {
+    paid,
+    price,
+    fee,
+    ...(fee > 0 && { fees }),
+    toPay,
+    back: paid + toPay - price - fee,
+    currency,
+    ...(isWaived && { waiver }),
+  };
 }
 
 /**

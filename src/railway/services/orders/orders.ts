@@ -214,12 +214,13 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
     request: pb.QuoteChangeRequest,
     deadlineMs: number,
   ): Promise<pb.ChangeQuote.$Properties> {
-    return await this.#changes.quote(
+    const { fees = [], ...quote } = await this.#changes.quote(
       buyerOf(caller, request),
       request.change ?? new pb.ChangePurchase(),
       this.options.tariff(),
       this.#call(deadlineMs),
     );
+    return { ...quote, fees: [...fees] };
   }
 
   async identifyPassengers(

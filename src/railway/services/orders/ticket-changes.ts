@@ -13,6 +13,7 @@ import { payerLink } from '../../../rules/orders/order-links.js';
 import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { expectedDepartureMs } from '../../../rules/trains/expected-times.js';
 import { bookingIdOf } from '../../sales/booking/booking-id.js';
+import { changeFeesAfter } from '../../sales/booking/change-fees.js';
 import { changedFrom, changedTo, hasChangeLeft } from '../../sales/booking/links.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';
 import type { BookingReader } from '../../sales/booking/reader.js';
@@ -201,12 +202,14 @@ export class TicketChanges {
     const quote = quoteChange(refund, sum(price.fares), rules.changeFee);
     if (quote.toPay > 0) this.steps.checkChargeable(price);
     const covered = quote.toPay === 0 && { share: quote.price, untilMs: Math.floor(nowMs + heldMs) };
+    const changeFees = changeFeesAfter(quote.fee, old, passengers);
     const link = {
       reference: old.reference,
       kind: 'change',
       role: 'secondary',
       refund: quote.back,
       ...(isForced && hasChangeLeft(old) && { keepsChange: true as const }),
+      ...(sum(changeFees) > 0 && { changeFees }),
       ...times,
       ...covered,
     } as const;

@@ -122,10 +122,11 @@ export const OPERATIONS: readonly Operation[] = [
     refusals: [],
     maxAgeS: TERMS_MS / 1_000,
     load: (sales) => sales.terms(),
-    json: ({ refund, conditions }) => ({
+    json: ({ refund, changeFeePercent, conditions }) => ({
       refundFees: refund?.fees ?? [],
       ...(refund && refund.free.perDay > 0 && { freeRefund: refund.free }),
       ...(refund?.freeFromDelayMs && { freeFromDelayMs: refund.freeFromDelayMs }),
+      ...(changeFeePercent && { changeFeePercent }),
       conditions,
     }),
   }),

@@ -21,7 +21,7 @@ import {
   stageOf,
   type Withdrawal,
 } from '../orders/adjustment.js';
-import { announceDelay } from '../orders/delay-messages.js';
+import { announceDelay, delaySOf } from '../orders/delay-messages.js';
 import { amendedOf, HELD, isLive, isWaiting, type Order, orderState, SOLD } from '../orders/order.js';
 import { CHANGES, type ChangeKind } from '../orders/order-history.js';
 import { transitionFor } from '../orders/order-states.js';
@@ -174,7 +174,8 @@ function notify(at: Applying, run: Run, record: OrderRecord): void {
     : at.nowMs >= expectedArrivalMs(journey);
   const announcesShorter = at.state.rules.announcesShorterDelays;
   const message = announceDelay(order, journey, { nowMs: at.nowMs, isOver, announcesShorter });
-  if (message !== undefined) changed(at, run, record, message);
+  const delayS = at.state.rules.recordsDelayLengths ? delaySOf(journey) : 0;
+  if (message !== undefined) changed(at, run, record, message, delayS > 0 ? { facts: { delayS } } : {});
 }
 
 /** How many suspensions the order's history has, and whether the last of them has not been followed by `resumed`. */

@@ -128,6 +128,7 @@ function refundOrder(at: ApplyingCommand, run: Run, record: OrderRecord, command
   applyStep(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
     tickets,
     amount: command.owed ?? 0,
+    ...(command.staffNote && { facts: { staffNote: command.staffNote } }),
   });
   if (!at.state.rules.listsRefundedTickets) return show(run, record);
   return { order: run.describe(record), refundedTickets: tickets, refundedAmount: command.owed ?? 0 };

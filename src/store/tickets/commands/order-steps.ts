@@ -21,7 +21,7 @@ import {
   TICKET_WORDS,
   type TicketStatus,
 } from '../orders/order.js';
-import { type ChangeKind, recordChange, startHistory } from '../orders/order-history.js';
+import { type ChangeFacts, type ChangeKind, recordChange, startHistory } from '../orders/order-history.js';
 import type { Step } from '../orders/order-states.js';
 import { departureOf } from '../orders/order-times.js';
 import type { OrderRecord } from '../requests/request-record.js';
@@ -35,6 +35,7 @@ interface Details {
   readonly amount?: number;
   /** The version of the amendment that causes the change. */
   readonly planVersion?: number;
+  readonly facts?: ChangeFacts;
 }
 
 /** The event kind for a new ticket state. */
@@ -108,12 +109,15 @@ function noteChange(
   { state, nowMs }: Applying,
   order: Order,
   change: ChangeKind,
-  { amount = 0, tickets = [], planVersion = 0 }: Details,
+  { amount = 0, tickets = [], planVersion = 0, facts }: Details,
 ): void {
   const { history } = order;
   if (state.recordsHistory(hasPrice(order))) {
+    const position = history?.changes.length ?? 0;
     if (history === undefined) order.history = startHistory(change, nowMs, amount, tickets, planVersion);
     else recordChange(history, change, nowMs, amount, tickets, planVersion);
+    const recorded = facts && order.history?.changes[position];
+    if (recorded !== undefined) Object.assign(recorded, facts);
   }
   if (!state.notifies(hasPrice(order)) && order.history !== undefined)
     order.history.told = order.history.changes.length;

@@ -86,6 +86,7 @@ const clearInLinks = (format: number, fields: object): Feature<pb.Purchase> => [
 
 const LATER: { readonly [Kind in CommandKind]?: readonly Feature<DecodedBodies[Kind]>[] } = {
   purchase: [
+    clearInLinks(LEVEL_33, { changeFees: [] }),
     omit(LEVEL_32, 'external'),
     clear(TTLS, { corrects: '' }),
     clearInLinks(DISRUPTIONS, { keepsChange: false }),
@@ -102,7 +103,7 @@ const LATER: { readonly [Kind in CommandKind]?: readonly Feature<DecodedBodies[K
     [LONG_RUNS, ({ fromStop, toStop }) => Math.max(fromStop, toStop) < SHORT_RUN.stopsMax],
   ],
   confirm: [omit(LEVEL_32, 'external')],
-  refund: [omit(FACTS, 'waiver'), omit(LEDGER, 'owed')],
+  refund: [omit(LEVEL_33, 'staffNote'), omit(FACTS, 'waiver'), omit(LEDGER, 'owed')],
   moneyBack: [clear(CORRECTIONS, { note: '' })],
   linked: [omit(DISRUPTIONS, 'keepsChange'), clear(FACTS, { prepaid: false, lastDepartureMs: 0 })],
   review: [[DISRUPTIONS, (body) => Object.assign(body, { changeFees: [] })]],

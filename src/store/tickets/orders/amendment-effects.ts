@@ -5,6 +5,7 @@
 import { compareText } from '../../../env/sorted.js';
 import type { pb } from '../../../proto/index.js';
 import type { Adjustment } from './adjustment.js';
+import { sumOf } from './money.js';
 import { liveTickets, type Order } from './order.js';
 
 type Counted = 'checked' | 'retimed' | 'reseated' | 'withdrawn';
@@ -44,7 +45,9 @@ export class Effects {
     this.#count('withdrawn', passengers);
     if (adjustment.refund === 0) return;
     const currency = order.money?.currency ?? '';
-    const total = (this.#refunds.get(currency) ?? 0) + adjustment.refund;
+    // The payment service refunds these fees from the earlier orders, which may be in other groups.
+    const changeFees = sumOf(adjustment.tickets.map((ticket) => order.links?.[0]?.changeFees?.[ticket] ?? 0));
+    const total = (this.#refunds.get(currency) ?? 0) + adjustment.refund + changeFees;
     this.#refunds.set(currency, Math.min(total, Number.MAX_SAFE_INTEGER));
   }
 

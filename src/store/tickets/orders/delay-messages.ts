@@ -17,8 +17,10 @@ type Journey = ReturnType<typeof journeyOf>;
 
 const SHRINKS_BY_MS_MIN = 15 * 60_000;
 
-const stepOf = ({ delay }: Journey): number =>
-  delayStep(Math.max(delay?.departureS ?? 0, delay?.arrivalS ?? 0));
+export const delaySOf = ({ delay }: Journey): number =>
+  Math.max(delay?.departureS ?? 0, delay?.arrivalS ?? 0);
+
+const stepOf = (journey: Journey): number => delayStep(delaySOf(journey));
 
 const getsAllMessages = ({ history }: Order): boolean =>
   (history?.changes.filter(({ kind }) => kind === CHANGES.delayed || kind === CHANGES.delayReduced).length ??

@@ -18,6 +18,7 @@ export interface Link {
   readonly booking?: string;
   lastDepartureMs?: number;
   keepsChange?: boolean;
+  changeFees?: number[];
   refund: number;
   amount: number;
   pendingMs: number;
@@ -41,6 +42,7 @@ export const linkOf = (link: pb.OrderLink): Link => ({
   ...(link.booking && { booking: link.booking }),
   ...(link.lastDepartureMs && { lastDepartureMs: link.lastDepartureMs }),
   ...(link.keepsChange && { keepsChange: true }),
+  ...(link.changeFees.length > 0 && { changeFees: link.changeFees }),
   refund: link.refund,
   amount: link.amount,
   pendingMs: link.pendingMs,

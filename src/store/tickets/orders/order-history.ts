@@ -46,7 +46,15 @@ export const CHANGES = {
 const BY_NUMBER = new Map<number, ChangeKind>(Object.values(CHANGES).map((each) => [each.number, each]));
 export const changeKind = (number: number): ChangeKind | undefined => BY_NUMBER.get(number);
 
-export interface Change {
+/** The facts that only one kind of change has. */
+export interface ChangeFacts {
+  /** The delay that a change announces. */
+  readonly delayS?: number;
+  /** Who has waived the fee of a refund, and why. It is not for the buyer, so `describeHistory` omits it. */
+  readonly staffNote?: string;
+}
+
+export interface Change extends ChangeFacts {
   readonly kind: ChangeKind;
   readonly atMs: number;
   /** 0 if the change involves no money. */
@@ -169,12 +177,14 @@ export function describeHistory(
   plan: RunPlan,
 ): Pick<pb.Order, 'changes' | 'told' | 'untold'> {
   return {
-    changes: changes.map(({ kind: { word }, atMs, amount, tickets, planVersion, reason }) => ({
+    changes: changes.map(({ kind: { word }, atMs, amount, tickets, planVersion, reason, delayS = 0 }) => ({
       kind: word,
       atMs,
       amount,
       passengerIds: tickets.map((ticket) => passengers[ticket] ?? ''),
       reason: planVersion > 0 ? plan.at(planVersion).reason : (reason ?? ''),
+      delayS,
+      staffNote: '',
     })),
     told,
     untold: untold.map((each) => ({ ...each })),

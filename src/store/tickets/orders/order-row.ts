@@ -161,7 +161,16 @@ function decodeHistory({ changes, told, untold }: pb.OrderRow): OrderHistory {
   };
 }
 
-function decodeChange({ kind, atMs, amount, tickets, planVersion, reason }: pb.ChangeRow): Change {
+function decodeChange({
+  kind,
+  atMs,
+  amount,
+  tickets,
+  planVersion,
+  reason,
+  delayS,
+  staffNote,
+}: pb.ChangeRow): Change {
   const known = changeKind(kind);
   if (known === undefined) throw damage('an order row with an unknown change');
   return {
@@ -171,6 +180,8 @@ function decodeChange({ kind, atMs, amount, tickets, planVersion, reason }: pb.C
     tickets,
     planVersion,
     ...(reason && { reason }),
+    ...(delayS && { delayS }),
+    ...(staffNote && { staffNote }),
   };
 }
 
@@ -235,14 +246,18 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   if (order.correctedBy !== undefined) row.correctedBy = order.correctedBy;
   if (order.external !== undefined) row.external = order.external;
   if (history === undefined) return row;
-  row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion, reason = '' }) => ({
-    kind: kind.number,
-    atMs,
-    amount,
-    tickets: tickets as number[],
-    planVersion,
-    reason,
-  }));
+  row.changes = history.changes.map(
+    ({ kind, atMs, amount, tickets, planVersion, reason = '', delayS = 0, staffNote = '' }) => ({
+      kind: kind.number,
+      atMs,
+      amount,
+      tickets: tickets as number[],
+      planVersion,
+      reason,
+      delayS,
+      staffNote,
+    }),
+  );
   row.told = history.told;
   // The failure text `NO_CONTACT` is omitted to save space, because nearly every order has it if buyers give no address.
   row.untold = history.untold.map((each) => (isGivenUp(each) ? each : { revision: each.revision }));

@@ -11,7 +11,7 @@ import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
 import { refuseProblem } from '../commands/command.js';
 import { nameProblem } from '../commands/validation/field-rules.js';
-import { describeOrder } from '../orders/order.js';
+import { describeOrder, type Order } from '../orders/order.js';
 import { commandHash } from '../requests/command-hash.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
@@ -59,12 +59,19 @@ export function listOrders(
       .filter(
         ({ caller, outcome }) => seller === undefined || sellerOf(caller, outcome.order.soldBy) === seller,
       )
-      .map(({ caller, requestId, outcome }) => ({
-        buyer: caller,
-        order: describeOrder(run, requestId, outcome.order, plan, 'now'),
-      })),
+      .map(({ caller, requestId, outcome }) => {
+        const order = describeOrder(run, requestId, outcome.order, plan, 'now');
+        if (seller === undefined) addStaffNotes(order, outcome.order);
+        return { buyer: caller, order };
+      }),
     next: fromLatin1(next),
   };
+}
+
+function addStaffNotes({ changes }: pb.Order.$Properties, { history }: Order): void {
+  history?.changes.forEach(({ staffNote }, at) => {
+    if (staffNote && changes?.[at]) changes[at].staffNote = staffNote;
+  });
 }
 
 interface Page {

@@ -42,6 +42,7 @@ export class FareQuotes {
       trial: tariff.fares.isTrial === true,
       ...(asked.length === 0 && {
         refundTerms: encodeRefundTerms(refundTermsOf(tariff.rules)),
+        changeFeePercent: tariff.rules.changeFee,
         conditions: tariff.rules.fareConditions,
       }),
       journeys: await Promise.all(asked.map(quote)),

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { CHOICES_MAX, LEGS_MAX } from '../../../../rules/orders/order-links.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
 import { LEGS_EACH_WAY_MAX } from '../../../sales/rules/booking-limits.js';
-import { about, count, name, named } from './fields.js';
+import { about, count, list, name, named } from './fields.js';
 import { partyOf, passenger, passengerIds, train } from './order-fields.js';
 import { currency, passText } from './shared-fields.js';
 
@@ -71,6 +71,18 @@ export const changeQuote = named(
     paidAmount: count('The fares of the old tickets.', 55_300),
     price: count('The fares of the new tickets.', 55_300),
     fee: count('The change fee, plus the refund fee on a difference in fares.', 0),
+    fees: list(
+      z.object({
+        kind: about(
+          z.enum(['change', 'refund']),
+          'The `change` fee is charged on the old fares, and the `refund` fee on the difference that is returned.',
+          'change',
+        ),
+        percent: about(z.number(), 'The rate.', 10),
+        amount: count('The fee.', 5_530),
+      }),
+      'The parts of `fee`. Absent if there is none.',
+    ).optional(),
     amountDue: count('The new payment: 0 if the old fares cover the new ones, and otherwise `price`.', 0),
     refundAmount: count('The amount that is returned once the new tickets are sold.', 0),
     currency,

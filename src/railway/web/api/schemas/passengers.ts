@@ -69,6 +69,11 @@ export const terms = named(
       .describe('The refund without a fee shortly after the payment.')
       .optional(),
     freeFromDelayMs: count('A refund is free while the journey is at least this late.', 3_600_000).optional(),
+    changeFeePercent: about(
+      z.number(),
+      'The fee for changing a ticket, as a percentage of its fare.',
+      10,
+    ).optional(),
     conditions: list(
       z.object({
         kind,

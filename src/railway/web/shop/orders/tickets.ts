@@ -243,15 +243,16 @@ ${state !== 'sold' && html`<div class="row actions"><a class="button" href="${tr
 
 function history(view: View, { order, changes, fromZone }: BuyerOrder): Html | undefined {
   const { texts, format, language } = view;
-  const entries = changes.flatMap(({ kind, amount, currency, atMs, reason, passengers }) => {
+  const entries = changes.flatMap(({ kind, amount, currency, atMs, reason, passengers, delayS }) => {
     const name =
       kind === 'expired' && wrongPaymentOf(order)
         ? texts.titleWrongAmount
         : CHANGE_NAMES.get(kind)?.[language];
     if (name === undefined || (kind === 'held' && order.waitUntilMs !== undefined)) return [];
     const money = amount ? ` · ${format.money(amount, currency)}` : '';
+    const delay = delayS && ` · ${texts.delayed(format.duration(60_000 * Math.floor(delayS / 60)))}`;
     return [
-      html`<li>${name}${passengers && ` · ${passengers.map((id) => view.passenger(id)).join(', ')}`}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
+      html`<li>${name}${delay}${passengers && ` · ${passengers.map((id) => view.passenger(id)).join(', ')}`}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
     ];
   });
   if (entries.length < 2) return undefined;

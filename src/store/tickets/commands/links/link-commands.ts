@@ -119,7 +119,11 @@ export function noteLinked(at: Applying, run: Run, record: OrderRecord, command:
     changed(at, run, record, CHANGES.owedBack, { amount });
   } else if (isPending(link)) {
     link.pendingMs = 0;
-    if (command.keepsChange) link.keepsChange = true;
+    if (command.keepsChange) {
+      // The old tickets were withdrawn and refunded in full, so this order has replaced none, and has cost no fee.
+      link.keepsChange = true;
+      delete link.changeFees;
+    }
     changed(at, run, record);
   }
 }

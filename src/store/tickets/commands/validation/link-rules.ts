@@ -68,6 +68,13 @@ export function linksProblem(purchase: pb.Purchase): Problem | undefined {
       'wait_until_ms',
       'must be set for a choice, and not for a leg or a change',
     ) ??
+    unless(
+      links.every(
+        ({ changeFees }) => !changeFees || (kind === 'change' && changeFees.length === passengers.length),
+      ),
+      'links.change_fees',
+      'must be empty, or have one amount for each passenger of a change',
+    ) ??
     links.map((link) => linkProblem(link, price)).find((each) => each !== undefined) ??
     amountProblem('links.share', price + legShares({ links })) ??
     unless(kind === 'change' || areOnOtherRuns(purchase, links), 'links', 'must each be on another run')
@@ -90,6 +97,7 @@ function linkProblem(link: Link, price: number): Problem | undefined {
           'must be the sum of the fares',
         )) ??
     amountProblem('links.refund', link.refund) ??
+    amountProblem('links.change_fees', sumOf(link.changeFees ?? [])) ??
     momentProblem('links.until_ms', link.untilMs) ??
     momentProblem('links.departure_ms', link.departureMs) ??
     unless(isFresh, 'links', 'must not set amount, pending_ms, passenger_ids or lost')

@@ -82,6 +82,9 @@ export function partyProblem(purchase: pb.Purchase): Problem | undefined {
   return passengers.length > 1 ? passengersProblem(passengers) : undefined;
 }
 
+/** It has room for a caller's name and a reason of 200 characters. */
+const STAFF_NOTE_LENGTH_MAX = 512;
+
 export function refundProblem(refund: pb.Refund): Problem | undefined {
   const passengers = refund.passengerIds;
   if (passengers.length > PASSENGERS_MAX || repeats(passengers))
@@ -90,6 +93,8 @@ export function refundProblem(refund: pb.Refund): Problem | undefined {
     const problem = nameProblem(`passenger_ids[${at}]`, passenger);
     if (problem !== undefined) return problem;
   }
+  if (refund.staffNote && refund.staffNote.length > STAFF_NOTE_LENGTH_MAX)
+    return { field: 'staff_note', message: `must have at most ${STAFF_NOTE_LENGTH_MAX} characters` };
   return orderProblem(refund.order) ?? (refund.waiver ? nameProblem('waiver', refund.waiver) : undefined);
 }
 
