@@ -47,6 +47,14 @@ describe('a text', () => {
     expect(read(bytes, encoding)).toBe(text);
   });
 
+  it.each(['windows-1252', 'windows-1250', 'latin1', 'iso-8859-2', 'ascii'])(
+    'is refused if it has a byte that %s does not define',
+    (named) => {
+      const bytes = iconv.encode(rows('Bonn', named === 'ascii' ? 'Köln' : 'München'), 'cp850');
+      expect(refusal(bytes, named)).toContain(`2: the text is not valid ${named}`);
+    },
+  );
+
   it.each(['utf-16le', 'utf-16be'])('in %s without a mark is read only if that is named', (encoding) => {
     for (const text of [rows('Bonn'), CHINESE]) {
       const bytes = iconv.encode(text, encoding);

@@ -95,6 +95,15 @@ export function decoderOf(encoding: string): Decoder {
 
 const isInvalid = (text: string): boolean => text.includes('\ufffd');
 
+/** A gap in a code page decodes to a C1 control character, which no text has. */
+const isUndefined = (text: string): boolean => /[\x80-\x9f\ufffd]/.test(text);
+
+/** The decoder takes ASCII for windows-1252, as browsers do, so it would accept any byte. */
+function invalidTextTest(encoding: string): (text: string) => boolean {
+  if (/ascii|^ansi.?x3/.test(encoding)) return (text) => /\P{ASCII}/u.test(text);
+  return encoding.startsWith('utf') ? isInvalid : isUndefined;
+}
+
 /** Matches words that a code page is unlikely to produce by chance. Two characters of GBK, such as 泰山, can be valid UTF-8. */
 const UTF8_WORD = /[a-z][\u00c0-\u017f]|[\u00c0-\u017f][a-z]|[\u0400-\u04ff]{4}|[\u0800-\ufffc]{2}/;
 
@@ -145,7 +154,7 @@ class EncodingCheck {
     this.#marked = MARKS.find(([mark]) => start.startsWith(mark))?.[1];
     this.#encoding = this.#marked ?? named ?? 'utf-8';
     this.#hasZeros = /^[^\n]*\n?\0/.test(start);
-    this.#invalid = new LineSearch(this.#encoding, isInvalid);
+    this.#invalid = new LineSearch(this.#encoding, invalidTextTest(this.#encoding));
     this.#foreign = this.#encoding.startsWith('utf')
       ? undefined
       : new LineSearch('utf-8', (text) => UTF8_WORD.test(text), isInvalid);
