@@ -21,6 +21,7 @@ export const FILE_LIMITS = {
   fareText: { of: 'a fare file', max: 70_000_000, unit: 'characters in its cells' },
   workbookBytes: { of: 'an unpacked workbook', max: 256 * MIB, unit: 'bytes' },
   workbookDepth: { of: 'the XML of a workbook', max: 64, unit: 'levels of nesting' },
+  workbookAttribute: { of: 'the XML of a workbook', max: 16_000_000, unit: 'characters in one attribute' },
   zipEntries: { of: 'a zip archive or a workbook', max: 10_000, unit: 'files' },
   feedBytes: { of: 'an unpacked table of a feed', max: 4 * GIB, unit: 'bytes' },
   feedLines: { of: 'a table of a feed or of opening times', max: 100_000_000, unit: 'lines' },

@@ -3,6 +3,7 @@
  * know the columns, so the caller can examine a whole table before it decides what the table means.
  */
 import { CsvError, parse } from 'csv-parse/sync';
+import { partitionPoint } from '../env/sorted.js';
 import { FILE_LIMITS, type FileLimit, statedLimit } from './file-limits.js';
 import { heapFault } from './heap-guard.js';
 import { cleanCell, LineCheck, TableError } from './table.js';
@@ -23,6 +24,21 @@ export interface Sheet {
   readonly rows: readonly SheetRow[];
 }
 
+/** Merged cells. The lines and the indexes of the columns are inclusive. */
+export interface CellRange {
+  readonly top: number;
+  readonly bottom: number;
+  readonly left: number;
+  readonly right: number;
+}
+
+/** The text of a formula that has no result. It is not empty, because an empty cell could mean "every line". */
+export const UNCALCULATED = 'formula without a saved value';
+
+/** Matches the errors that spreadsheets show and export, such as #REF!, #N/A, #BEZUG!, Err:502, and ### for a narrow column. */
+export const isErrorValue = (cell: string): boolean =>
+  /^(#[¡¿]?\p{Lu}[\p{Lu}\d/_.]*[!?]?|#{3,}|Err:\d{3})$/u.test(cell);
+
 /** Collects the rows of a file that are not blank, within the limits of the whole file. */
 export class SheetRows {
   #rows: { readonly line: number; readonly cells: string[] }[] = [];
@@ -30,6 +46,7 @@ export class SheetRows {
   #rowsInFile = 0;
   #charactersInFile = 0;
   #cellsInEarlierSheets = 0;
+  #mergedCellsInFile = 0;
 
   /** @throws TableError if a limit is exceeded */
   add(line: number, cells: string[]): void {
@@ -39,14 +56,16 @@ export class SheetRows {
     this.#width = Math.max(this.#width, cells.length);
     this.#rowsInFile += 1;
     this.#charactersInFile += characters;
-    const check = (count: number, limit: FileLimit, next: string): void => {
-      if (count > limit.max) throw new TableError('BAD_CSV', line, `${statedLimit(limit)}: ${next}`);
-    };
-    check(characters, FILE_LIMITS.rowLength, 'shorten the longest cell');
-    check(this.#rowsInFile, FILE_LIMITS.fareRows, 'split it');
-    check(this.#charactersInFile, FILE_LIMITS.fareText, 'split it');
+    check(line, characters, FILE_LIMITS.rowLength, 'shorten the longest cell');
+    check(line, this.#rowsInFile, FILE_LIMITS.fareRows, 'split it');
+    check(line, this.#charactersInFile, FILE_LIMITS.fareText, 'split it');
     const cellsInFile = this.#cellsInEarlierSheets + this.#rows.length * this.#width;
-    check(cellsInFile, FILE_LIMITS.fareCells, 'delete the columns to the right of the table, or split it');
+    check(
+      line,
+      cellsInFile,
+      FILE_LIMITS.fareCells,
+      'delete the columns to the right of the table, or split it',
+    );
     const fault = heapFault(1 + (this.#width >> 3));
     if (fault !== undefined) throw new TableError('BAD_CSV', line, fault);
   }
@@ -60,11 +79,41 @@ export class SheetRows {
     return rows;
   }
 
-  /** Like `take`, but gives all rows the same number of cells, as a spreadsheet shows them. */
-  takePadded(): readonly SheetRow[] {
+  /**
+   * Like `take`, but returns the rows as a spreadsheet shows them. All have the same number of cells, and every cell of a merged
+   * range has the value of the first.
+   * @throws TableError if a limit is exceeded
+   */
+  takeAsShown(merged: readonly CellRange[]): readonly SheetRow[] {
     for (const { cells } of this.#rows) while (cells.length < this.#width) cells.push('');
-    return this.take();
+    this.#rows.sort((a, b) => a.line - b.line);
+    // Ranges from higher rows come first, because a row into which they reach is no title.
+    for (const range of merged.toSorted((a, b) => a.top - b.top)) this.#fill(range);
+    return this.take().filter(({ cells }) => cells.some((cell) => cell !== ''));
   }
+
+  /** A row without a value of its own stays blank, because it could only repeat the row above. A title or a footnote stays one cell. */
+  #fill({ top, bottom, left, right }: CellRange): void {
+    const rows = this.#rows;
+    const first = partitionPoint(rows, ({ line }) => line < top);
+    const value = (rows[first]?.line === top && rows[first].cells[left]) || '';
+    const columns = Math.min(right + 1, this.#width) - left;
+    if (columns <= 0) return;
+    const isAlone = value !== '' && (rows[first + 1]?.line ?? Number.POSITIVE_INFINITY) > bottom;
+    if (isAlone && rows[first]!.cells.every((cell, at) => cell === '' || at === left)) return;
+    for (let at = first; at < rows.length && rows[at]!.line <= bottom; at += 1) {
+      this.#mergedCellsInFile += columns;
+      this.#charactersInFile += columns * value.length;
+      check(top, this.#mergedCellsInFile, FILE_LIMITS.fareCells, 'merge fewer cells');
+      check(top, this.#charactersInFile, FILE_LIMITS.fareText, 'merge fewer cells');
+      // This also replaces the values that LibreOffice can keep hidden under a merged cell.
+      rows[at]!.cells.fill(value, left, left + columns);
+    }
+  }
+}
+
+function check(line: number, count: number, limit: FileLimit, next: string): void {
+  if (count > limit.max) throw new TableError('BAD_CSV', line, `${statedLimit(limit)}: ${next}`);
 }
 
 /** How many rows are used to choose the separator. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FILE_LIMITS, statedLimit } from './file-limits.js';
-import { rowXml, workbookFiles, zipOf } from './testing/archives.js';
+import { UNCALCULATED } from './sheets.js';
+import { type ArchivedFiles, mergedXml, rowXml, workbookFiles, zipOf } from './testing/archives.js';
 import { workbookSheets } from './workbook.js';
 
 async function rowsOf(...parts: Parameters<typeof workbookFiles>) {
@@ -43,7 +44,14 @@ describe('a workbook', () => {
   it.each([
     [14, '', '2027-01-01'],
     [164, '[$-804]yyyy&quot;年&quot;m&quot;月&quot;;@', '2027-01-01'],
-    [164, 'mm:ss.00', '2027-01-01'],
+    [164, 'mm:ss.00', '1113312:00'],
+    [164, '000000', '046388'],
+    [9, '', '4638800%'],
+    [164, '0.0%', '4638800%'],
+    [164, '0&quot;.&quot;00', '46388, which the format 0"."00 shows as another number'],
+    [164, '#,##0,', '46388, which the format #,##0, shows as another number'],
+    [164, '##\\,##\\,##0.00', '46388'],
+    [164, '#,##0,--', '46388'],
     [164, '#,##0.00 &quot;DM&quot;;[Red]-0', '46388'],
     [164, 'General\\ \\k\\m', '46388'],
     [4, '', '46388'],
@@ -57,9 +65,58 @@ describe('a workbook', () => {
     expect(await rowsOf('<row><c t="inlineStr"><v>A</v><is><t>A</t></is></c></row>')).toEqual([[1, 'A']]);
   });
 
-  it('tells a formula that was never calculated from one whose result is empty', async () => {
-    const row = '<row><c t="str"><f>X</f><v></v></c><c><f>X</f><v/></c><c/></row>';
-    expect(await rowsOf(row)).toEqual([[1, '', 'formula without a saved value']]);
+  it.each([
+    ['<c s="1"><v>0.0625</v></c>', '1:30'],
+    ['<c s="1"><v>1.08368055555556</v></c>', '26:00:30'],
+    ['<c s="1" t="d"><v>01:34:00.000</v></c>', '1:34'],
+    ['<c s="1" t="d"><v>1899-12-31T01:34:20</v></c>', '1:34:20'],
+    ['<c s="1" t="d"><v>PT1H34M</v></c>', 'PT1H34M'],
+  ])('shows the time %s as %s', async (cell, text) => {
+    const styles = '<cellXfs><xf/><xf numFmtId="20"/></cellXfs>';
+    expect(await rowsOf(`<row>${cell}</row>`, { styles })).toEqual([[1, text]]);
+  });
+
+  it('tells a formula that was never calculated from one whose result is empty or 0', async () => {
+    const row = `<row><c t="str"><f>X</f><v></v></c><c><f>X</f><v>0</v></c><c><f>X</f><v/></c><c t="str"><f>X</f></c>
+      <c><f>X</f><v>7</v></c><c><v>0</v></c><c/></row>`;
+    expect(await rowsOf(row)).toEqual([[1, '', '0', UNCALCULATED, UNCALCULATED, '7', '0']]);
+    expect(await rowsOf(row, { workbook: '<calcPr fullCalcOnLoad="1"/>' })).toEqual([
+      [1, UNCALCULATED, UNCALCULATED, UNCALCULATED, UNCALCULATED, '7', '0'],
+    ]);
+  });
+
+  it('gives every cell of a merged range its value, but keeps a title in one cell', async () => {
+    const rows = [['Fares'], ['express', 5, 9], ['', 6], ['hidden', 7, 8], ['', 1, 2], ['hidden', 3, 4]];
+    const sheet =
+      rows.map((cells) => rowXml(...cells)).join('') + mergedXml('B3:C3', 'A1:C1', 'A2:A4', 'A5:A1048576');
+    expect(await rowsOf(sheet)).toEqual([
+      [1, 'Fares', '', ''],
+      [2, 'express', '5', '9'],
+      [3, 'express', '6', '6'],
+      [4, 'express', '7', '8'],
+      [5, '', '1', '2'],
+      [6, '', '3', '4'],
+    ]);
+  });
+
+  const plain = workbookFiles(rowXml('Köln'));
+  const mapped = (change: (name: string, xml: string) => [string, string | Buffer]): ArchivedFiles =>
+    Object.fromEntries(Object.entries(plain).map(([name, xml]) => change(name, String(xml))));
+  const replacing = (old: string, by: string): ArchivedFiles =>
+    mapped((name, xml) => [name.replaceAll(old, by), xml.replaceAll(old, by)]);
+
+  it.each<[string, ArchivedFiles]>([
+    ['parts outside xl/', replacing('xl/', '')],
+    ['another name for its main part', replacing('workbook.xml', 'workbook2.xml')],
+    ['a sheet without content', replacing('</sheets>', '<sheet name="Module1" r:id=""/></sheets>')],
+    [
+      'a long list of cells',
+      replacing('</row>', `</row><conditionalFormatting sqref="${'D2 '.repeat(50_000)}"/>`),
+    ],
+    ['XML in UTF-16LE', mapped((name, xml) => [name, Buffer.from(`\ufeff${xml}`, 'utf16le')])],
+    ['XML in UTF-16BE', mapped((name, xml) => [name, Buffer.from(`\ufeff${xml}`, 'utf16le').swap16()])],
+  ])('may have %s', async (_what, files) => {
+    expect(await workbookSheets(zipOf(files))).toMatchObject([{ rows: [{ cells: ['Köln'] }] }]);
   });
 
   it('finds its parts in any case, and by relative paths', async () => {
@@ -90,6 +147,12 @@ describe('a workbook is refused', () => {
     ['a missing shared string', '<row><c t="s"><v>7</v></c></row>', 'invalid value 7'],
     ['two values for one cell', '<row><c r="B1"/><c r="B1"/></row>', 'cell B1 is out of place'],
     ['an unclosed element', '<row>', 'xl/sheet.xml: Unexpected close tag'],
+    ['a merged range without an end', mergedXml('A1:'), 'the merged range A1:'],
+    [
+      'ranges that are merged many times',
+      rowXml(...'x'.repeat(5_000)).repeat(2) + mergedXml(...Array<string>(2_001).fill('A1:XFD2')),
+      statedLimit(FILE_LIMITS.fareCells),
+    ],
     ['deep nesting', '<a>'.repeat(100), statedLimit(FILE_LIMITS.workbookDepth)],
     ['a long cell', rowXml(' '.repeat(200_000)), statedLimit(FILE_LIMITS.rowLength)],
     [

@@ -6,41 +6,24 @@
 import { posix } from 'node:path';
 import { SAXParser } from 'sax';
 import type { Entry } from 'yauzl';
-import { DAY_MS } from '../rules/dates.js';
 import { FILE_LIMITS, statedLimit } from './file-limits.js';
 import { heapFault } from './heap-guard.js';
 import { cellText, type Sheet, SheetRows } from './sheets.js';
 import { TableError } from './table.js';
+import { SheetVisitor, unescaped, unreadable, ValueText, type XmlVisitor } from './workbook-cells.js';
+import { builtInFormat, customFormat, type NumberFormat } from './workbook-formats.js';
 import { ZipArchive, ZipError } from './zip-archive.js';
 
-const COLUMNS_MAX = 16_384;
-
-type Attributes = Readonly<Record<string, string | undefined>>;
-
-/** Receives the elements of an XML file, without their namespace prefixes. */
-interface XmlVisitor {
-  open(name: string, attributes: Attributes): void;
-  text?(text: string): void;
-  close?(name: string): void;
+/** A file of the workbook. `kind` is the last word of its relationship's type, such as `worksheet`. */
+interface Part {
+  readonly kind: string;
+  readonly path: string;
 }
 
-/** The parts of a workbook that all its sheets refer to. */
-interface SharedParts {
-  readonly strings: readonly string[];
-  /** Whether each cell style shows a number as a date. */
-  readonly dateStyles: readonly boolean[];
-  /** The time of the serial number 0. */
-  readonly epochMs: number;
-}
-
-const unreadable = (cause: string, line = 0): TableError =>
-  new TableError(
-    'BAD_CSV',
-    line,
-    `is not a readable .xlsx workbook (${cause}): save it again as .xlsx or CSV`,
-  );
-
-/** Reads all sheets. A formula gives the value that was saved with it. @throws TableError if the file is corrupt or too large */
+/**
+ * Reads all sheets. A formula gives the value that was saved with it, or `UNCALCULATED`, and an error gives its text, such as #REF!.
+ * @throws TableError if the file is corrupt or too large
+ */
 export async function workbookSheets(bytes: Buffer): Promise<readonly Sheet[]> {
   try {
     return await new Workbook(await ZipArchive.open(bytes)).sheets();
@@ -59,15 +42,19 @@ class Workbook {
   }
 
   async sheets(): Promise<Sheet[]> {
-    const parts = await this.#parts();
+    const main = (await this.#partsOf('')).values().find(({ kind }) => kind === 'officeDocument');
+    if (main === undefined) throw unreadable('_rels/.rels names no document');
+    const parts = await this.#partsOf(main.path);
     const listed: { name: string; path: string }[] = [];
     let epochMs = Date.UTC(1899, 11, 30);
-    await this.#parse('xl/workbook.xml', {
+    let needsCalculation = false;
+    await this.#parse(main.path, {
       open(name, attributes) {
-        if (name === 'workbookPr' && /^(1|true)$/.test(attributes['date1904'] ?? ''))
-          epochMs = Date.UTC(1904, 0, 1);
+        if (name === 'workbookPr' && isTrue(attributes['date1904'])) epochMs = Date.UTC(1904, 0, 1);
+        if (name === 'calcPr') needsCalculation = isTrue(attributes['fullCalcOnLoad']);
         if (name !== 'sheet') return;
         const id = Object.entries(attributes).find(([key]) => localName(key) === 'id')?.[1];
+        if (id === '') return; // Excel lists a module of macros as a sheet without content.
         const part = parts.get(id);
         if (part === undefined) throw unreadable(`sheet ${attributes['name']} has no content`);
         if (part.kind === 'worksheet')
@@ -78,24 +65,27 @@ class Workbook {
     const pathOf = (kind: string): string | undefined =>
       parts.values().find((part) => part.kind === kind && this.#entries.has(part.path))?.path;
     const strings = await this.#strings(pathOf('sharedStrings'));
-    const shared = { strings, dateStyles: await this.#dateStyles(pathOf('styles')), epochMs };
+    const shared = { strings, formats: await this.#formats(pathOf('styles')), epochMs, needsCalculation };
+    if (listed.length === 0) throw unreadable('it has no sheet');
     if (listed.length > new Set(listed.map(({ path }) => path)).size)
       throw unreadable('it lists a sheet twice');
     const rows = new SheetRows();
     const sheets: Sheet[] = [];
     for (const { name, path } of listed) {
-      await this.#parse(path, new SheetVisitor(shared, rows));
-      sheets.push({ name, separator: '', rows: rows.takePadded() });
+      const visitor = new SheetVisitor(shared, rows);
+      await this.#parse(path, visitor);
+      sheets.push({ name, separator: '', rows: rows.takeAsShown(visitor.merged) });
     }
     return sheets;
   }
 
-  /** Returns the parts of the workbook by the ids of their relationships. */
-  async #parts(): Promise<Map<string | undefined, { kind: string; path: string }>> {
-    const parts = new Map<string | undefined, { kind: string; path: string }>();
-    await this.#parse('xl/_rels/workbook.xml.rels', {
+  /** Returns the parts that a part refers to, by the ids of their relationships. The empty path is the whole archive. */
+  async #partsOf(source: string): Promise<Map<string | undefined, Part>> {
+    const parts = new Map<string | undefined, Part>();
+    const { dir, base } = posix.parse(source);
+    await this.#parse(posix.join(dir, '_rels', `${base}.rels`), {
       open(name, { Id: id, Type: type = '', Target: target = '' }) {
-        const path = posix.resolve('/xl', target).slice(1).toLowerCase();
+        const path = posix.resolve('/', dir, target.replaceAll('\\', '/')).slice(1).toLowerCase();
         if (name === 'Relationship') parts.set(id, { kind: type.slice(type.lastIndexOf('/') + 1), path });
       },
     });
@@ -117,17 +107,17 @@ class Workbook {
     return strings;
   }
 
-  async #dateStyles(path: string | undefined): Promise<boolean[]> {
-    const styles: boolean[] = [];
-    const custom = new Map<number, boolean>();
+  async #formats(path: string | undefined): Promise<NumberFormat[]> {
+    const styles: NumberFormat[] = [];
+    const custom = new Map<number, NumberFormat>();
     let isInCellStyles = false;
     if (path !== undefined)
       await this.#parse(path, {
         open(name, { numFmtId, formatCode = '' }) {
           const id = Number(numFmtId);
-          if (name === 'numFmt' && !custom.has(id)) custom.set(id, isDateFormat(formatCode));
+          if (name === 'numFmt' && !custom.has(id)) custom.set(id, customFormat(formatCode));
           else if (name === 'cellXfs') isInCellStyles = true;
-          else if (name === 'xf' && isInCellStyles) styles.push(custom.get(id) ?? isBuiltInDateFormat(id));
+          else if (name === 'xf' && isInCellStyles) styles.push(custom.get(id) ?? builtInFormat(id));
         },
         close(name) {
           if (name === 'cellXfs') isInCellStyles = false;
@@ -137,14 +127,19 @@ class Workbook {
   }
 
   async #parse(path: string, visitor: XmlVisitor): Promise<void> {
-    const { workbookBytes, workbookDepth } = FILE_LIMITS;
+    const { workbookBytes, workbookDepth, workbookAttribute } = FILE_LIMITS;
     const entry = this.#entries.get(path);
     if (entry === undefined) throw unreadable(`it lacks ${path}`);
     this.#unpackedBytes += entry.uncompressedSize;
     if (this.#unpackedBytes > workbookBytes.max)
       throw new TableError('BAD_CSV', 0, `${statedLimit(workbookBytes)}: split it, or save it as CSV`);
-    const parser = new SAXParser(true, { position: true, strictEntities: true });
+    const parser = new SAXParser(true, {
+      position: true,
+      strictEntities: true,
+      maxBufferLength: workbookAttribute.max,
+    });
     parser.onerror = ({ message }) => {
+      if (message.startsWith('Max buffer length')) throw unreadable(statedLimit(workbookAttribute));
       throw unreadable(`${path}: ${message.split('\n', 1)[0]}`);
     };
     parser.onopentag = ({ name, attributes }) => {
@@ -154,12 +149,13 @@ class Workbook {
     parser.onclosetag = (name) => visitor.close?.(localName(name));
     parser.ontext = (text) => visitor.text?.(text);
     parser.oncdata = parser.ontext;
-    const decoder = new TextDecoder('utf-8', { fatal: true });
+    let decoder: InstanceType<typeof TextDecoder> | undefined;
     const decode = (chunk: Buffer): string => {
+      decoder ??= new TextDecoder(UTF16_BY_MARK[chunk.toString('hex', 0, 2)], { fatal: true });
       try {
         return decoder.decode(chunk, { stream: true });
       } catch {
-        throw unreadable(`${path} is not UTF-8`);
+        throw unreadable(`${path} is not UTF-8 or UTF-16`);
       }
     };
     for await (const chunk of this.archive.read(entry)) {
@@ -171,152 +167,9 @@ class Workbook {
   }
 }
 
-/** Collects the text of a cell or a shared string. Formulas and phonetic guides are not part of it. */
-class ValueText {
-  #text = '';
-  #isValue = false;
-  #isPhonetic = false;
-
-  open(name: string): void {
-    if (name === 'rPh') this.#isPhonetic = true;
-    if (name === 'is') this.#text = ''; // Some programs write an inline string as a value too.
-    this.#isValue = (name === 'v' || name === 't') && !this.#isPhonetic;
-  }
-
-  add(text: string, line: number): void {
-    if (!this.#isValue) return;
-    this.#text += text;
-    if (this.#text.length > FILE_LIMITS.rowLength.max)
-      throw new TableError(
-        'BAD_CSV',
-        line,
-        `${statedLimit(FILE_LIMITS.rowLength)}: shorten the longest cell`,
-      );
-  }
-
-  close(name: string): void {
-    if (name === 'rPh') this.#isPhonetic = false;
-    this.#isValue = false;
-  }
-
-  take(): string {
-    const text = this.#text;
-    this.#text = '';
-    return text;
-  }
-}
-
-class SheetVisitor implements XmlVisitor {
-  readonly #value = new ValueText();
-  #line = 0;
-  #cells: string[] = [];
-  #column = -1;
-  #cell: Attributes = {};
-  #hasFormula = false;
-
-  constructor(
-    private readonly shared: SharedParts,
-    private readonly rows: SheetRows,
-  ) {}
-
-  open(name: string, attributes: Attributes): void {
-    this.#value.open(name);
-    const address = attributes['r'];
-    if (name === 'row') {
-      this.#line = address === undefined ? this.#line + 1 : Number(address);
-      if (!Number.isSafeInteger(this.#line) || this.#line < 1) throw unreadable(`it has a row ${address}`);
-      this.#column = -1;
-    } else if (name === 'c') {
-      const column = address === undefined ? this.#column + 1 : columnOf(address);
-      if (column <= this.#column || column >= COLUMNS_MAX)
-        throw unreadable(`cell ${address ?? column + 1} is out of place`, this.#line);
-      this.#column = column;
-      this.#cell = attributes;
-      this.#hasFormula = false;
-      this.#value.take();
-    } else if (name === 'f') this.#hasFormula = true;
-  }
-
-  text(text: string): void {
-    this.#value.add(text, this.#line);
-  }
-
-  close(name: string): void {
-    this.#value.close(name);
-    if (name === 'c') {
-      const text = this.#textOf(this.#value.take());
-      if (text === '') return;
-      while (this.#cells.length < this.#column) this.#cells.push('');
-      this.#cells.push(text);
-    } else if (name === 'row') {
-      this.rows.add(this.#line, this.#cells);
-      this.#cells = [];
-    }
-  }
-
-  #textOf(value: string): string {
-    const { t: type = 'n', s: style = '0' } = this.#cell;
-    // An error such as #REF! and a formula that was never calculated are text, because an empty cell could mean "every line".
-    if (value === '') return this.#hasFormula && type !== 'str' ? 'formula without a saved value' : '';
-    if (type === 'str' || type === 'inlineStr' || type === 'e') return cellText(unescaped(value));
-    const { strings, dateStyles, epochMs } = this.shared;
-    const number = Number(value);
-    let text: string | undefined;
-    if (type === 's') text = strings[number];
-    else if (type === 'b') text = ['false', 'true'][number];
-    else if (type === 'd') text = dateOf(Date.parse(`${value.slice(0, 10)}T00:00Z`));
-    else if (type === 'n')
-      text = dateStyles[Number(style)] ? dateOf(epochMs + number * DAY_MS) : numberText(number);
-    if (text !== undefined) return text;
-    throw unreadable(
-      `cell ${this.#column + 1} of this row has the invalid value ${value.slice(0, 40)}`,
-      this.#line,
-    );
-  }
-}
-
 const localName = (name: string): string => name.slice(name.indexOf(':') + 1);
 
-/** Returns the index of the column in an address such as AB12, or -1. */
-function columnOf(address: string): number {
-  let column = 0;
-  for (const letter of /^[A-Z]{1,3}(?=\d)/.exec(address)?.[0] ?? '')
-    column = 26 * column + letter.charCodeAt(0) - 64;
-  return column - 1;
-}
+const isTrue = (attribute = ''): boolean => attribute === '1' || attribute === 'true';
 
-/** Decodes the `_x000D_` notation, in which a workbook writes the characters that XML forbids. */
-const unescaped = (text: string): string =>
-  text.replace(/_x([\da-f]{4})_/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
-
-function dateOf(ms: number): string | undefined {
-  const date = new Date(ms);
-  return Number.isNaN(date.getTime()) ? undefined : date.toISOString().slice(0, 10);
-}
-
-/**
- * Rounds to the 15 digits that spreadsheets show, which removes floating-point error. It writes 1.748 as 1.7480, so that the point
- * cannot be mistaken for a thousands separator.
- */
-const numberText = (number: number): string | undefined =>
-  Number.isFinite(number) ? String(Number(number.toPrecision(15))).replace(/\.\d{3}$/, '$&0') : undefined;
-
-/** The ids of the predefined date and time formats, including those of East Asia and Thailand (section 18.8.30). */
-const BUILT_IN_DATE_FORMATS = [
-  [14, 22],
-  [27, 36],
-  [45, 47],
-  [50, 58],
-  [71, 81],
-] as const;
-
-const isBuiltInDateFormat = (id: number): boolean =>
-  BUILT_IN_DATE_FORMATS.some(([first, last]) => first <= id && id <= last);
-
-/** Whether a format, which has at most 255 characters, shows parts of a date and no digits. Literal text and colours do not count. */
-function isDateFormat(code: string): boolean {
-  const placeholders = code
-    .slice(0, 255)
-    .replace(/[\\_*].|"[^"]*"|\[(?![hms]+\])[^\]]*\]|(?<=s)[.,]0+|general/gi, '');
-  return /[ymdhs]/i.test(placeholders) && !/[0#?]/.test(placeholders);
-}
+/** A part is in UTF-8, or in UTF-16 with a byte order mark. */
+const UTF16_BY_MARK: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };

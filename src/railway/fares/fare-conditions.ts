@@ -32,6 +32,10 @@ const CONDITION_CELL =
 const UNRESTRICTED_CELL =
   /^(|0+|all|any|always|daily|none|na|adults?|full|single|oneway|both|全部|不限|无|成人票?|全价票?|单程)$/;
 
+/** True for a column that can hold neither fares nor conditions. */
+export const isDescriptive = (heading: Heading): boolean =>
+  isRemarks(heading) || DESCRIPTIVE_HEADING.test(columnName(heading.label));
+
 /**
  * Returns a function that reports whether a cell of this column may be a condition. Remarks are not interpreted.
  * @param isRead True for a column that has the fares of a class.

@@ -24,6 +24,33 @@ async function read(content: string | Buffer, faresEncoding?: string): Promise<s
   );
 }
 
+describe('a row that begins with #', () => {
+  const readWith = (row: string) => read(`${HEADER}${row}\nA,B,second,5,EUR\n`);
+
+  it.each(['# A,C,second,9,EUR', '#winter'])('is a comment if it is %s', async (row) => {
+    expect(await readWith(row)).toBe('A-B second EUR 5.00');
+  });
+
+  it.each(['#REF!', '#N/A', '#NAME?', '#BEZUG!', '#NV', '#¡REF!', 'Err:502'])(
+    'is refused if it has the error %s',
+    async (error) => {
+      expect(await readWith(`${error},C,second,9,EUR`)).toContain(
+        `f.csv:2: column 'from' has the spreadsheet error ${error}`,
+      );
+    },
+  );
+
+  it('is refused if it may be either', async () => {
+    expect(await readWith('#Ashby,C,second,9,EUR')).toContain('put a space after the #');
+  });
+});
+
+it('a column of errors is not taken for a class without fares', async () => {
+  expect(await read('from,to,second (EUR),first\nA,B,5,#N/A\n')).toContain(
+    "column 'first' has the spreadsheet error",
+  );
+});
+
 describe('a fare', () => {
   it.each([
     ['¥553.00', 'CNY', 'CNY 553.00'],

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import iconv from 'iconv-lite';
 import { expect, it } from 'vitest';
-import { rowXml, workbookFiles, zipOf } from '../../text/testing/archives.js';
+import { mergedXml, rowXml, workbookFiles, zipOf } from '../../text/testing/archives.js';
 import { loadFares } from './fare-folder.js';
 import { type Files, folderWith } from './testing/fare-fixtures.js';
 
@@ -43,11 +43,67 @@ function withFailedFormula(heading: string, value: string | number): Files {
   return { 'book.xlsx': zipOf(workbookFiles(rows.join(''))) };
 }
 
-it('does not take a failed formula for an empty cell', async () => {
-  await expect(load(withFailedFormula('first', 9))).rejects.toThrow(":3: first '#REF!' is not a number");
-  await expect(load(withFailedFormula('train', 'all'))).rejects.toThrow('train');
-  const { pairs } = await load(withFailedFormula('line', 'north'));
-  expect(pairs.find(({ to }) => to === 'D')).toMatchObject({ line: '#REF!' });
+it.each([
+  ['first', 9],
+  ['train', 'all'],
+  ['line', 'north'],
+])('does not take a failed formula in the column %s for an empty cell', async (heading, value) => {
+  await expect(load(withFailedFormula(heading, value))).rejects.toThrow(
+    `:3: column '${heading}' has the spreadsheet error #REF!`,
+  );
+});
+
+it.each(['note', 'duration'])('ignores a failed formula in the column %s', async (heading) => {
+  expect((await load(withFailedFormula(heading, 1))).pairs).toContainEqual(
+    expect.objectContaining({ to: 'D', amount: 500 }),
+  );
+});
+
+const workbook = (...xml: string[]): Files => ({
+  'book.xlsx': zipOf(workbookFiles(xml.join(''), { workbook: '<calcPr fullCalcOnLoad="1"/>' })),
+});
+
+it('refuses a position whose formula a library has saved as 0', async () => {
+  const sum = rowXml('B').replace('</row>', '<c><f>B2+250</f><v>0</v></c></row>');
+  await expect(load(workbook(rowXml('station', 'km'), rowXml('A', 0), sum))).rejects.toThrow(
+    ":3: column 'km' has a formula without a saved value: recalculate",
+  );
+});
+
+it('applies a merged line or fare to all its cells, between a merged title and a merged footnote', async () => {
+  const rows = [
+    rowXml('Fares in EUR'),
+    rowXml('line', 'from', 'to', 'second', 'first'),
+    rowXml('express', 'A', 'B', 30, 45),
+    rowXml('', '', 'C', 60),
+    rowXml('Subject to change'),
+  ];
+  const { pairs } = await loadFares(
+    folderWith(workbook(...rows, mergedXml('A1:E1', 'A3:A4', 'B3:B4', 'D4:E4', 'A5:E6'))),
+  );
+  expect(pairs.map(({ line, from, to, amount }) => `${line} ${from}-${to} ${amount}`)).toEqual([
+    'express A-B 3000',
+    'express A-B 4500',
+    'express A-C 6000',
+    'express A-C 6000',
+  ]);
+});
+
+it('names a header of two rows', async () => {
+  const rows = [
+    rowXml('from', 'to', 'Fare (EUR)'),
+    rowXml('', '', 'second', 'first'),
+    rowXml('A', 'B', 5, 9),
+  ];
+  await expect(load(workbook(...rows, mergedXml('A1:A2', 'B1:B2', 'C1:D1')))).rejects.toThrow(
+    ':2: this row continues or changes the header of line 1',
+  );
+});
+
+it('suggests rounding a fare whose format may hide its decimal places', async () => {
+  await expect(load(workbook(rowXml('from', 'to', 'fare (EUR)'), rowXml('A', 'B', 13.3515)))).rejects.toThrow(
+    'ROUND',
+  );
 });
 
 it('ignores hidden files and lock files without a note', async () => {

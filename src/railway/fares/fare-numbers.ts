@@ -55,7 +55,11 @@ export class FareNumbers {
       this.#markOfAmount(separator, text),
     ).split('.');
     if (/[1-9]/.test(fraction.slice(digits)))
-      throw this.#error(row, at, `has too many decimal places: ${code} has ${digits}`);
+      throw this.#error(
+        row,
+        at,
+        `has too many decimal places: ${code} has ${digits}${this.sheet.separator === '' ? `. The cell's format may hide the others: round the value, as in =ROUND(A1*1.07, ${digits})` : ''}`,
+      );
     const amount = Number(whole + fraction.slice(0, digits).padEnd(digits, '0'));
     if (amount === 0)
       throw this.#error(

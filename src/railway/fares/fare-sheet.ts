@@ -4,7 +4,7 @@
  */
 import { decimalNumber } from '../../text/decimal.js';
 import { FileError } from '../../text/file-error.js';
-import type { Sheet, SheetRow } from '../../text/sheets.js';
+import { isErrorValue, type Sheet, type SheetRow, UNCALCULATED } from '../../text/sheets.js';
 import { splitAmount } from './currency-signs.js';
 import {
   type Column,
@@ -14,7 +14,7 @@ import {
   headingOf,
   isRemarks,
 } from './fare-columns.js';
-import { conditionTest } from './fare-conditions.js';
+import { conditionTest, isDescriptive } from './fare-conditions.js';
 
 export type TableKind = 'pairs' | 'rates' | 'positions';
 
@@ -81,8 +81,9 @@ export class FareSheet {
     this.rows = this.#dataRows(sheet.rows.slice(at + 1));
     if (this.rows.length === 0)
       throw new FileError([`${path}: has a header but no rows: add rows or delete the file`]);
-    this.fareColumns = this.kind === 'pairs' ? this.#fareColumns() : [];
     const read = [...COLUMNS[this.kind].required, ...COLUMNS[this.kind].optional];
+    this.#checkValues(read);
+    this.fareColumns = this.kind === 'pairs' ? this.#fareColumns() : [];
     const indexesOf = (columns: readonly Column[]): readonly number[] =>
       this.headings.flatMap(({ column }, index) =>
         column !== undefined && columns.includes(column) ? [index] : [],
@@ -98,12 +99,6 @@ export class FareSheet {
     for (const { text } of ignored) this.notes.push(`${this.at(header)}: column '${text}' is ignored`);
     this.#checkRows(used);
     if (this.kind !== 'positions') this.#checkConditions(used);
-    // The workbook reader returns a formula that was saved without its value as an empty cell.
-    const gap = this.separator === '' && this.rows.find(({ cells }) => fares.some((index) => !cells[index]));
-    if (gap)
-      this.notes.push(
-        `${this.at(gap)}: cells that are empty or have a formula without a saved value, as in this row, give no fare`,
-      );
   }
 
   at({ line }: SheetRow): string {
@@ -166,6 +161,26 @@ export class FareSheet {
     }
   }
 
+  /** Rejects a formula without a result in any column that may affect a price. */
+  #checkValues(read: readonly Column[]): void {
+    for (const [at, heading] of this.headings.entries()) {
+      const { column, text } = heading;
+      if (column === undefined ? this.kind === 'positions' || isDescriptive(heading) : !read.includes(column))
+        continue;
+      const row = [this.header, ...this.rows].find(
+        ({ cells }) => cells[at] === UNCALCULATED || isErrorValue(cells[at] ?? ''),
+      );
+      if (row === undefined) continue;
+      const where = row === this.header ? `the heading of column ${at + 1}` : `column '${text}'`;
+      throw this.error(
+        row,
+        row.cells[at] === UNCALCULATED
+          ? `${where} has a ${UNCALCULATED}: recalculate the workbook in a spreadsheet program (Ctrl+Shift+F9 in LibreOffice) and save it, or write values in place of the formulas`
+          : `${where} has the spreadsheet error ${row.cells[at]}: correct the cell, and save the table again`,
+      );
+    }
+  }
+
   #checkConditions(used: ReadonlySet<number>): void {
     for (const [at, heading] of this.headings.entries()) {
       const isCondition = conditionTest(heading, used.has(at));
@@ -185,10 +200,25 @@ export class FareSheet {
     while (end > 0 && isText(rows[end - 1] ?? this.header)) end -= 1;
     return rows.filter((row, at) => {
       if (this.header.cells.every((cell, index) => cell === (row.cells[index] ?? ''))) return false;
-      if (at < end && !/^#(\s|$|\p{L})/u.test(row.cells[0] ?? '')) return true;
+      const [first = ''] = row.cells;
+      if (at < end && !/^#(\s|$)/.test(first) && !(first.startsWith('#') && isText(row))) {
+        this.#checkDataRow(row);
+        return true;
+      }
       this.notes.push(`${this.at(row)}: the row is ignored, because it is a comment or a footnote`);
       return false;
     });
+  }
+
+  #checkDataRow(row: SheetRow): void {
+    const [first = ''] = row.cells;
+    if (/^#\p{L}/u.test(first) && !isErrorValue(first))
+      throw this.error(row, `'${first}' may be a comment or an error: put a space after the # of a comment`);
+    if (COLUMNS[this.kind].required.every((each) => this.text(row, each) === this.text(this.header, each)))
+      throw this.error(
+        row,
+        `this row continues or changes the header of line ${this.header.line}, perhaps in merged cells: give the table one header of one row`,
+      );
   }
 
   #fareColumns(): FareSheet['fareColumns'] {

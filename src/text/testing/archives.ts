@@ -53,6 +53,7 @@ export function workbookFiles(
     ([kind, target]) => `<Relationship Id="${kind}" Type="${RELATIONSHIPS}/${kind}" Target="${target}"/>`,
   );
   return {
+    '_rels/.rels': `<Relationships><Relationship Id="main" Type="${RELATIONSHIPS}/officeDocument" Target="xl/workbook.xml"/></Relationships>`,
     'xl/_rels/workbook.xml.rels': `<Relationships>${relationships.join('')}</Relationships>`,
     'xl/workbook.xml': `<workbook xmlns="${MAIN}" xmlns:r="${RELATIONSHIPS}">${workbook}<sheets><sheet name="Fares" r:id="worksheet"/></sheets></workbook>`,
     'xl/strings.xml': `<sst xmlns="${MAIN}">${strings}</sst>`,
@@ -64,3 +65,6 @@ export function workbookFiles(
 /** Returns the XML of a row whose cells have no addresses. */
 export const rowXml = (...cells: readonly (string | number)[]): string =>
   `<row>${cells.map((cell) => (typeof cell === 'number' ? `<c><v>${cell}</v></c>` : `<c t="inlineStr"><is><t>${cell}</t></is></c>`)).join('')}</row>`;
+
+export const mergedXml = (...ranges: readonly string[]): string =>
+  `<mergeCells>${ranges.map((range) => `<mergeCell ref="${range}"/>`).join('')}</mergeCells>`;
