@@ -109,7 +109,7 @@ class Scene {
     const tables = new FareTables(
       new LineSchedules({ timetable }),
       new RunPlans({ run }, this.clock),
-      new Pricing(new FakeTimetable()),
+      new Pricing(new FakeTimetable(), async () => new Set()),
       this.clock,
     );
     this.services.push({ tables, tariff: this.tariff(amount) });

@@ -5,17 +5,11 @@
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { classKey } from './class-names.js';
-import type { PairFare, Position } from './fare-table.js';
+import type { PairFare, Position, UnmatchedRow } from './fare-table.js';
 import type { Fares, Journey } from './fares.js';
 import { timedStops } from './gtfs/fare-coverage.js';
 
 export type Runs = Pick<RailkvClient['tickets'], 'run' | 'runs'>;
-
-export interface UnmatchedRow {
-  /** The file and line of the row. */
-  readonly at: string;
-  readonly why: string;
-}
 
 export interface UnpricedJourney {
   readonly line: string;
@@ -59,10 +53,23 @@ export interface LineReport extends Pick<FareReport, 'journeys' | 'unpriced' | '
  * Checks a run of every published train, including the suspended ones.
  * @throws RailkvError if the cluster does not respond
  */
-export function checkFares(fares: Fares, runs: Runs, options: CheckOptions): Promise<FareReport> {
-  const check = async (line: string): Promise<LineReport> =>
-    await checkLine(fares, plansOf(runs, await variantsOf(runs, line, options), options.call));
-  return checkLines(fares, check, options.progress);
+export async function checkFares(fares: Fares, runs: Runs, options: CheckOptions): Promise<FareReport> {
+  const classes = new Map<string, ReadonlySet<string>>();
+  const checkWith = (used: Fares): Promise<FareReport> => {
+    const check = async (line: string): Promise<LineReport> => {
+      const report = await checkLine(
+        used,
+        plansOf(runs, await variantsOf(runs, line, options), options.call),
+      );
+      classes.set(line, report.classes);
+      return report;
+    };
+    return checkLines(used, check, options.progress);
+  };
+  const report = await checkWith(fares);
+  // Only the first pass shows which classes no train has, and such a class leaves further journeys without a fare.
+  const informed = fares.withClasses(classes);
+  return informed === fares ? report : await checkWith(informed);
 }
 
 /** Combines the reports of the lines that have fares. */
@@ -90,7 +97,7 @@ export async function checkLines(
     linesWithFares,
     linesWithoutFares: ids.filter((id) => !covered.has(id)),
     journeys,
-    unmatchedRows: unmatchedRows(fares, classes),
+    unmatchedRows: unmatchedRows(fares.withClasses(classes), classes),
     unpriced,
     unpricedCount,
   };
@@ -165,7 +172,7 @@ function* journeysOf({
 
 /** @param classes The classes of each line. A line without runs has none, so no class is reported as unknown on it. */
 function unmatchedRows(
-  { table, names }: Fares,
+  { table, names, unknownClasses }: Fares,
   classes: ReadonlyMap<string, ReadonlySet<string>>,
 ): readonly UnmatchedRow[] {
   const stationProblem = (name: string): string | undefined => {
@@ -199,14 +206,14 @@ function unmatchedRows(
   };
   const row = (at: string, why: string | undefined): UnmatchedRow[] =>
     why === undefined ? [] : [{ at, why }];
+  // A row may mark a class as not sold that only other lines have.
+  const classOf = (pair: PairFare): string =>
+    pair.amount !== undefined || unknownClasses.some(({ rows }) => rows.has(pair)) ? pair.class : '';
   const rows = [
-    // Do not check the class of a row that marks the journey as not sold. A table with one column per class needs such a mark for
-    // each class that the line does not have.
-    ...table.pairs.flatMap((pair) =>
-      row(pair.at, problemOf(pair, [pair.from, pair.to], pair.amount === undefined ? '' : pair.class)),
-    ),
+    ...table.pairs.flatMap((pair) => row(pair.at, problemOf(pair, [pair.from, pair.to], classOf(pair)))),
     ...table.positions.flatMap((position) => row(position.at, problemOf(position, [position.station]))),
     ...table.rates.flatMap((rate) => row(rate.at, classProblem(rate.class, [...classes.keys()]))),
+    ...(table.feed?.unmatchedRows ?? []),
   ];
   return [...new Map(rows.map((each) => [`${each.at} ${each.why}`, each])).values()];
 }

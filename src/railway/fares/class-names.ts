@@ -1,5 +1,4 @@
 /** Compares the class names of fare tables with those of seat layouts. */
-import { editDistance } from '../../rules/stations/near-names.js';
 import { foldName } from '../../rules/stations/station-names.js';
 
 /** China Railway's names for the classes of the built-in seat layout. */
@@ -14,7 +13,3 @@ export function classKey(name: string): string {
   const key = foldName(name).replace(/ class$/, '');
   return CHINESE.get(key.replace(/座$/, '')) ?? key;
 }
-
-/** Whether two different results of `classKey` are so similar that one may be a misspelling. Two swapped letters count as two edits. */
-export const areSpeltAlike = (a: string, b: string): boolean =>
-  editDistance(a, b) <= Math.min(2, Math.floor(Math.max(a.length, b.length) / 2));

@@ -5,7 +5,9 @@
  * Amounts are integers in the currency's smallest unit. Each `at` is the location of a row, such as `fares.csv:3`.
  */
 
-export type { SoldFares } from './gtfs/fare-rules.js';
+import type { UnmatchedRow } from './gtfs/fare-rules.js';
+
+export type { SoldFares, UnmatchedRow } from './gtfs/fare-rules.js';
 
 export interface FareTable {
   /** An ISO 4217 code. */
@@ -88,6 +90,8 @@ export interface FareTrip {
 export interface FareSource {
   /** A code or name of each station that the source knows. They determine which lines it covers. */
   readonly stations: readonly string[];
+  /** The rows with an id that the source does not define. */
+  readonly unmatchedRows?: readonly UnmatchedRow[];
   /** Sources with the same hash give the same fares. */
   readonly hash: string;
   /**

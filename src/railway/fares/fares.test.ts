@@ -153,26 +153,62 @@ describe('while a fixed fare matches nothing', () => {
 });
 
 describe('a fixed fare in a class that the train lacks', () => {
-  const priced = async (rows: string[], classes?: string[]) => {
-    const fares = await faresOf({ ...distances(',ASH,0', ',MUE,100', ',MUN,200'), ...pairs(...rows) });
-    return [price(fares, 'MUE', 'ASH', { ...(classes && { classes }) }), price(fares, 'ASH', 'MUN')];
+  const priced = async (rows: string[], { hill = ['second', 'first'], lake = ['second'] } = {}) => {
+    const timetable = new FakeTimetable();
+    timetable.stationsOf['lake'] = timetable.stationsOf['hill'] ?? [];
+    const files = { ...distances(',ASH,0', ',MUE,100', ',MUN,200'), ...pairs(...rows) };
+    const classes = new Map(Object.entries({ hill, lake }).map(([line, names]) => [line, new Set(names)]));
+    const fares = (await faresOf(files, timetable)).withClasses(classes);
+    return [price(fares, 'MUE', 'ASH'), price(fares, 'ASH', 'MUN')];
   };
 
-  it.each(['secnod', 'secon', 'Seccond class'])(
-    'withholds the fare by distance if it is spelt %s',
-    async (name) => {
-      expect(await priced([`,ASH,MUE,${name},5`])).toEqual(['conflict', 9_200]);
+  it.each(['secnod,5', '2nd,5', 'Standard,5', '2nd,-'])(
+    "withholds its journey's fare by distance if no train has the class: %s",
+    async (fare) => {
+      expect(await priced([`,ASH,MUE,${fare}`])).toEqual(['conflict', 9_200]);
     },
   );
 
-  it('does not withhold a fixed fare in the right class', async () => {
-    expect(await priced([',ASH,MUE,second2,9', ',ASH,MUE,second,5'])).toEqual([500, 9_200]);
+  it('withholds a fixed fare only if it would take precedence over that', async () => {
+    expect(await priced([',ASH,MUE,2nd,9', ',ASH,MUE,second,5'])).toEqual([500, 9_200]);
+    expect(await priced(['hill,ASH,MUE,2nd,9', ',ASH,MUE,second,5'])).toEqual(['conflict', 9_200]);
+    expect(await priced([',MUE,ASH,2nd,9', ',ASH,MUE,second,5'])).toEqual(['conflict', 9_200]);
   });
 
-  it('changes nothing if its name is unlike the wanted one, or once the train has that class', async () => {
-    expect(await priced([',ASH,MUE,sleeper,90'])).toEqual([4_600, 9_200]);
-    expect(await priced([',ASH,MUE,second2,9'], ['second', 'second2'])).toEqual([4_600, 9_200]);
+  it('changes nothing if a train of one of its lines has the class, however it is spelt', async () => {
+    expect(await priced([',ASH,MUE,second2,9'], { hill: ['second', 'second2'] })).toEqual([4_600, 9_200]);
+    expect(await priced([',ASH,MUE,bed,9'], { lake: ['Bed'] })).toEqual([4_600, 9_200]);
+    expect(await priced(['hill,ASH,MUE,bed,9'], { lake: ['Bed'] })).toEqual(['conflict', 9_200]);
   });
+
+  it('may mark a class of another line as not sold', async () => {
+    expect(await priced(['hill,ASH,MUE,bed,-', 'lake,ASH,MUE,bed,9'], { lake: ['bed'] })).toEqual([
+      4_600, 9_200,
+    ]);
+  });
+
+  it('makes a check list the journeys that it may mean', async () => {
+    const files = { ...distances(',ASH,0', ',ELM,10'), ...pairs(',ASH,ELM,2nd,5', ',ASH,ELM,first,9') };
+    const { unpriced } = await checkFares(await faresOf(files), new FakeTimetable(), { nowMs: 0 });
+    expect(unpriced).toMatchObject([{ class: 'second', why: expect.stringContaining("'2nd'") as string }]);
+  });
+});
+
+it("a rate in a class that no train has withholds the feed's fare", async () => {
+  const { table, names } = await faresOf(distances(',ASH,0', ',MUE,100'));
+  const feed = { stations: [], hash: '', of: () => ({ amount: 100, at: 'feed' }) };
+  const priceWith = (...classes: string[]) => {
+    const fares = new Fares({ ...table, feed }, names).withClasses(new Map([['hill', new Set(classes)]]));
+    return price(fares, 'ASH', 'MUE', { classes: ['standard'], wanted: 'standard' });
+  };
+  expect([priceWith('standard'), priceWith('standard', 'second')]).toEqual(['conflict', 100]);
+});
+
+it('a position on a misspelt line is not replaced by the general one, unlike one on a future line', async () => {
+  const priceWith = async (...rows: string[]) =>
+    price(await faresOf(distances(',ASH,0', ',MUE,50', ...rows)), 'ASH', 'MUE');
+  expect(await priceWith('hil,MUE,100')).toBe('conflict');
+  expect(await priceWith('coast,MUE,0', 'coast,NEW,9')).toBe(2_300);
 });
 
 it('a table that lists its trains prices no other train', async () => {
@@ -211,6 +247,8 @@ it('a check lists rows that match nothing, and journeys without one fare', async
   expect(report).toMatchObject({ journeys: 8, unpricedCount: 7 });
   expect(report.unpriced.filter(({ kind }) => kind === 'conflict')).toMatchObject([
     { from: 'Ashby', to: 'Munster', class: 'second' },
+    { to: 'Elm Quay', class: 'second' },
+    { to: 'Elm Quay', class: 'first' },
   ]);
 });
 

@@ -3,18 +3,18 @@
 import { LRUCache } from 'lru-cache';
 import { DAY_MS } from '../../rules/dates.js';
 import { contentHash } from '../../rules/trains/plan-hash.js';
-import { areSpeltAlike, classKey } from './class-names.js';
+import { classKey } from './class-names.js';
+import { FareIndex } from './fare-index.js';
 import {
   type FareStop,
   type FareTable,
   type FareTrip,
   type PairFare,
-  type Position,
   type Rate,
   trainName,
 } from './fare-table.js';
-import { coveredLines, linesInDoubt, strayFares } from './resolve-fares.js';
-import { stationNamesOf, type TimetableNames } from './timetable-names.js';
+import type { ClassUse, LineClasses } from './table-classes.js';
+import type { TimetableNames } from './timetable-names.js';
 
 /** A journey on a train that has the given classes. */
 export interface Journey extends FareTrip {
@@ -36,18 +36,6 @@ const QUARTER_HOUR_MS = 900_000;
 const DAY_KINDS_MAX = 4_096;
 
 export class Fares {
-  /** The ids of the railway lines that the fares cover, including lines whose name a row may have mistyped (see `linesInDoubt`). */
-  readonly lines: ReadonlySet<string>;
-  /** The names that the table uses for each station code. */
-  readonly #namesOf = new Map<string, string[]>();
-  /** `#pairs` is keyed by line id, both station names and class. `#positions` is keyed by line id and station name. */
-  readonly #pairs = new Map<string, PairFare[]>();
-  readonly #positions = new Map<string, Position[]>();
-  readonly #rates: ReadonlyMap<string, Rate>;
-  /** The classes of the fixed fares that no rate names too. Only these can be misspelt. */
-  readonly #fixedClasses: readonly string[];
-  readonly #stray: ReadonlyMap<string, PairFare>;
-  readonly #lineNames: ReadonlyMap<string, string>;
   readonly #dayKinds = new LRUCache<number, string>({ max: DAY_KINDS_MAX });
   #hash: string | undefined;
 
@@ -59,28 +47,31 @@ export class Fares {
     readonly table: FareTable,
     readonly names: TimetableNames,
     isSample = false,
-  ) {
-    this.lines = new Set([...coveredLines(table, names), ...(isSample ? [] : linesInDoubt(table, names))]);
-    for (const name of stationNamesOf(table))
-      for (const { code } of names.station(name).stations) this.#namesOf.getOrInsert(code, []).push(name);
-    const idsOf = (line: string): readonly string[] => (line === '' ? [''] : names.lineIds(line));
-    for (const pair of table.pairs)
-      for (const id of idsOf(pair.line))
-        this.#pairs.getOrInsert(key(id, pair.from, pair.to, classKey(pair.class)), []).push(pair);
-    for (const position of table.positions)
-      for (const id of idsOf(position.line))
-        this.#positions.getOrInsert(key(id, position.station), []).push(position);
-    this.#stray = strayFares(table, names);
-    this.#lineNames = new Map(names.lines.map(({ line, name }) => [line, name]));
-    this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
-    this.#fixedClasses = [...new Set(table.pairs.map((pair) => classKey(pair.class)))].filter(
-      (name) => name !== '' && !this.#rates.has(name),
-    );
+    readonly index = new FareIndex(table, names, isSample),
+    /** The classes that no train has, as far as `withClasses` has shown. */
+    readonly unknownClasses: readonly ClassUse[] = [],
+  ) {}
+
+  /** The ids of the railway lines that the fares cover. */
+  get lines(): ReadonlySet<string> {
+    return this.index.lines;
+  }
+
+  /** Returns fares that withhold the prices which a row in an unknown class may replace. It returns this object if nothing changes. */
+  withClasses(known: LineClasses): Fares {
+    const [before, unknown] = [this.unknownClasses, this.index.classes.unknownIn(known)];
+    if (unknown.length === before.length && unknown.every((use, at) => use === before[at])) return this;
+    return new Fares(this.table, this.names, undefined, this.index, unknown);
   }
 
   /** Fares with the same hash give the same prices. */
   get hash(): string {
-    this.#hash ??= hashOf(this.table, this.names.fingerprint);
+    const { index, table, names, unknownClasses } = this;
+    const ofRows = HASHES.getOrInsertComputed(index, () => hashOf(table, names.fingerprint));
+    if (unknownClasses.length === 0) return ofRows;
+    this.#hash ??= contentHash(
+      JSON.stringify([ofRows, unknownClasses.map((use) => [use.key, ...use.lines])]),
+    );
     return this.#hash;
   }
 
@@ -105,7 +96,7 @@ export class Fares {
 
   /** True if the table names the station. */
   hasStation(stop: FareStop): boolean {
-    return this.#namesOf.has(stop.station);
+    return this.index.namesOf(stop).length > 0;
   }
 
   quote(journey: Journey, className: string): Quote {
@@ -121,11 +112,11 @@ export class Fares {
   }
 
   #byTables(journey: Journey, className: string): Quote | undefined {
-    if (this.#pairs.size + this.#rates.size === 0) return undefined;
+    if (this.table.pairs.length + this.table.rates.length === 0) return undefined;
     if (this.table.trains?.has(trainName(journey)) === false)
       return { kind: 'missing', why: 'the sample fares price only the trains of the sample timetable' };
     const wanted = classKey(className);
-    const fixed = this.#pairs.size > 0 ? this.#byPair(journey, wanted) : undefined;
+    const fixed = this.table.pairs.length > 0 ? this.#byPair(journey, wanted) : undefined;
     if (fixed !== undefined) return fixed;
     const byDistance = this.#byDistance(journey, wanted);
     return byDistance && this.#unlessStray(journey, byDistance);
@@ -133,7 +124,7 @@ export class Fares {
 
   /** Withholds a fare that applies only for lack of a fixed one, while a misspelt row may be that fixed fare. */
   #unlessStray({ line }: Journey, quote: Quote): Quote {
-    const row = quote.kind === 'fare' ? this.#stray.get(line) : undefined;
+    const row = quote.kind === 'fare' ? this.index.stray.get(line) : undefined;
     if (row === undefined) return quote;
     return conflict(
       `${row.at} (${row.from} to ${row.to}) matches no journey, and may be meant for this one: correct or remove that row`,
@@ -141,39 +132,19 @@ export class Fares {
   }
 
   #byPair(journey: Journey, wanted: string): Quote | undefined {
-    for (const className of [wanted, '']) {
-      const rows = this.#rowsOf(journey, className);
-      if (rows[0] !== undefined) return this.#quoteOf(rows[0], rows, journey.classes);
+    const own = this.index.pairsOf(journey, wanted);
+    for (const use of this.#unknownOn(journey)) {
+      const { rows, rank } = this.index.pairsOf(journey, use.key);
+      const row = rank < own.rank ? rows.find((each) => use.rows.has(each)) : undefined;
+      if (row !== undefined) return unknownClass(row, wanted);
     }
-    return this.#byMisspeltClass(journey, wanted);
+    const rows = own.rows.length > 0 ? own.rows : this.index.pairsOf(journey, '').rows;
+    return rows[0] && this.#quoteOf(rows[0], rows, journey.classes);
   }
 
-  /** A class that this train lacks may be that of another train, so it counts as misspelt only if it resembles the wanted one. */
-  #byMisspeltClass(journey: Journey, wanted: string): Quote | undefined {
-    for (const name of this.#fixedClasses) {
-      const [row] = this.#rowsOf(journey, name);
-      if (row === undefined || !areSpeltAlike(name, wanted)) continue;
-      if (!journey.classes.some((each) => classKey(each) === name))
-        return conflict(
-          `${row.at} has the class '${row.class}', which may mean '${wanted}': correct it, or give this journey a fixed fare in '${wanted}'`,
-        );
-    }
-    return undefined;
-  }
-
-  /** A fare for this line takes precedence over one for any line, and a fare for this direction over one for the reverse. */
-  #rowsOf({ line, from, to }: Journey, className: string): readonly PairFare[] {
-    for (const id of [line, ''])
-      for (const [a, b] of [
-        [from, to],
-        [to, from],
-      ] as const) {
-        const rows = this.#names(a).flatMap((x) =>
-          this.#names(b).flatMap((y) => this.#pairs.get(key(id, x, y, className)) ?? []),
-        );
-        if (rows.length > 0) return rows;
-      }
-    return [];
+  #unknownOn({ line, classes }: Journey): readonly ClassUse[] {
+    if (this.unknownClasses.length === 0) return [];
+    return this.index.classes.lackedBy(line, classes).filter((use) => this.unknownClasses.includes(use));
   }
 
   #quoteOf(first: PairFare, rows: readonly PairFare[], classes: readonly string[]): Quote {
@@ -191,14 +162,24 @@ export class Fares {
     return { kind: 'fare', amount: first.amount };
   }
 
-  #byDistance({ line, from, to }: Journey, wanted: string): Quote | undefined {
-    const rate = this.#rates.get(wanted);
-    const ends = [this.#positionsOf(line, from), this.#positionsOf(line, to)] as const;
-    const [[begins], [finishes]] = ends;
-    if (rate === undefined || begins === undefined || finishes === undefined) return undefined;
+  #byDistance(journey: Journey, wanted: string): Quote | undefined {
+    const { line, from, to } = journey;
+    const ends = [this.index.positionsOf(line, from), this.index.positionsOf(line, to)] as const;
+    const stray = ends[0].stray ?? ends[1].stray;
+    if (stray !== undefined)
+      return conflict(
+        `${stray.at} has the unknown line '${stray.line}', which may mean this one: correct or remove that row`,
+      );
+    const [begins, finishes] = [ends[0].rows[0], ends[1].rows[0]];
+    if (begins === undefined || finishes === undefined) return undefined;
+    const rate = this.index.rates.get(wanted);
+    if (rate === undefined) {
+      const [other] = this.#unknownOn(journey).flatMap(({ key }) => this.index.rates.get(key) ?? []);
+      return other && unknownClass(other, wanted);
+    }
     for (const [first, rows] of [
-      [begins, ends[0]],
-      [finishes, ends[1]],
+      [begins, ends[0].rows],
+      [finishes, ends[1].rows],
     ] as const) {
       const other = rows.find(({ km }) => km !== first.km);
       if (other !== undefined)
@@ -215,16 +196,9 @@ export class Fares {
     return { kind: 'fare', amount: byRate(rate, Math.abs(finishes.km - begins.km)) };
   }
 
-  /** A station's position on this line takes precedence over its position on any line. */
-  #positionsOf(line: string, stop: FareStop): readonly Position[] {
-    const on = (id: string) => this.#names(stop).flatMap((name) => this.#positions.get(key(id, name)) ?? []);
-    const own = on(line);
-    return own.length > 0 ? own : on('');
-  }
-
   #byFeed(journey: Journey): Quote {
-    const named = (stop: FareStop) => ({ feedNames: this.#names(stop), ...stop });
-    const lineName = this.#lineNames.get(journey.line);
+    const named = (stop: FareStop) => ({ feedNames: this.index.namesOf(stop), ...stop });
+    const lineName = this.index.lineNames.get(journey.line);
     const described = { lineName, ...journey, from: named(journey.from), to: named(journey.to) };
     const found = this.table.feed?.of(described);
     if (found === undefined) return { kind: 'missing', why: '' };
@@ -238,15 +212,14 @@ export class Fares {
       `${at}: '${name}' may be ${stations.map((each) => each.name).join(' or ')}: write the exact name or the code`,
     );
   }
-
-  #names({ station }: FareStop): readonly string[] {
-    return this.#namesOf.get(station) ?? [];
-  }
 }
 
-const key = (...parts: readonly string[]): string => JSON.stringify(parts);
-
 const conflict = (why: string): Quote => ({ kind: 'conflict', why });
+
+const unknownClass = (row: PairFare | Rate, wanted: string): Quote =>
+  conflict(
+    `${row.at} has the class '${row.class}', which no train of its line has, and which may mean '${wanted}': correct or remove it, or give this journey a fixed fare in '${wanted}'`,
+  );
 
 /** Charges each kilometre at the price of its band, and rounds the sum. The minimum fare is one `step`. */
 function byRate({ bands, step }: Rate, km: number): number {
@@ -266,9 +239,9 @@ const hashOf = ({ currency, pairs, rates, positions, feed }: FareTable, names: u
     ),
   );
 
-const TABLE_HASHES = new WeakMap<FareTable, string>();
+const HASHES = new WeakMap<FareTable | FareIndex, string>();
 
 /** Returns a hash of the fares as they were written, which does not depend on the timetable. */
 export function hashOfTable(table: FareTable): string {
-  return TABLE_HASHES.getOrInsertComputed(table, () => hashOf(table, ''));
+  return HASHES.getOrInsertComputed(table, () => hashOf(table, ''));
 }

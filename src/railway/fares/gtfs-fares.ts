@@ -3,7 +3,7 @@ import { FileError } from '../../text/file-error.js';
 import { openFeed } from '../timetable/feed-source.js';
 import { TimetableError } from '../timetable/finding.js';
 import type { FareTable, SoldFares } from './fare-table.js';
-import { type FeedFares, readFeedFares } from './gtfs/feed-fares.js';
+import { describeUnknownIds, type FeedFares, readFeedFares } from './gtfs/feed-fares.js';
 
 /** The names of GTFS files that may be saved as .csv without being fare tables. In a feed's folder, every .txt file is GTFS too. */
 const GTFS_FILE =
@@ -63,5 +63,6 @@ export async function withFeedFares(
       `${found.path}: has fares in ${currency}, and the fare tables are in ${table.currency}: all fares must have the same currency`,
     ]);
   for (const part of leftOut) notes.push(`${found.path}: not used: ${part}`);
+  for (const line of describeUnknownIds(found.fares)) notes.push(`${found.path}: ${line}`);
   return { pairs: [], rates: [], positions: [], ...table, currency, feed: found.fares, notes };
 }

@@ -1,5 +1,5 @@
 /** Finds the lines of the cluster's timetable that a fare table covers. */
-import type { FareTable, PairFare } from './fare-table.js';
+import type { FareTable, PairFare, Position } from './fare-table.js';
 import type { TimetableNames } from './timetable-names.js';
 
 /**
@@ -47,6 +47,18 @@ export function strayFares({ pairs }: FareTable, names: TimetableNames): Readonl
     for (const id of meant) if (!stray.has(id)) stray.set(id, pair);
   }
   return stray;
+}
+
+/**
+ * Returns the positions whose line is unknown, each with the id of a line that it may be meant for. That line calls at all stations
+ * of the unknown one. A line that is not imported yet has further stations.
+ */
+export function strayPositions({ positions }: FareTable, names: TimetableNames): [string, Position][] {
+  const unknown = positions.filter(({ line }) => line !== '' && names.lineIds(line).length === 0);
+  return [...Map.groupBy(unknown, ({ line }) => line).values()].flatMap((rows) => {
+    const meant = rows.map(({ station }) => names.station(station).lines).reduce((a, b) => a.intersection(b));
+    return [...meant].flatMap((id) => rows.map((row): [string, Position] => [id, row]));
+  });
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { Line, RailkvClient, ReadCallOptions, Station, StationLines } from '../../client/index.js';
 import { foldName } from '../../rules/stations/station-names.js';
-import type { FareTable } from './fare-table.js';
+import type { FareTable, PairFare } from './fare-table.js';
 
 /** The most names that a node accepts in one request. */
 const NAMES_PER_REQUEST = 64;
@@ -70,6 +70,14 @@ export class TimetableNames {
 
   station(name: string): NamedStations {
     return this.#stations.get(name) ?? UNKNOWN;
+  }
+
+  /** Returns the ids of the lines on which a fixed fare matches a journey. */
+  linesOf({ line, from, to }: PairFare): string[] {
+    const [origins, destinations] = [this.station(from).lines, this.station(to).lines];
+    return (line === '' ? [...origins] : this.lineIds(line)).filter(
+      (id) => origins.has(id) && destinations.has(id),
+    );
   }
 
   /**

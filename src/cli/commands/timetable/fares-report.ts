@@ -1,6 +1,7 @@
 /** Reports whether a GTFS feed has fares of its own, how many journeys they price, and what is left out. */
 
 import type { FareCoverage } from '../../../railway/fares/gtfs/fare-coverage.js';
+import { describeUnknownIds } from '../../../railway/fares/gtfs/feed-fares.js';
 import { plural } from '../../../text/format.js';
 import type { Json } from '../../output/json.js';
 
@@ -14,6 +15,7 @@ export function describeFares(coverage: FareCoverage): string[] {
     ...(fares.version === 2 && examples.some((example) => example.includes('two fares apply'))
       ? ['  to choose between fares, name the ones that you sell with --fare-product ID or --fare-medium ID']
       : []),
+    ...describeUnknownIds(fares).map((line) => `  ${line}`),
     ...fares.leftOut.map((part) => `  not used: ${part}`),
   ];
 }
@@ -31,5 +33,6 @@ export function faresJson(coverage: FareCoverage): Json {
     priced,
     examples: [...examples],
     leftOut: [...leftOut],
+    unmatchedRows: fares.unmatchedRows.map((row) => ({ ...row })),
   };
 }

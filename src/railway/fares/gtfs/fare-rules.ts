@@ -48,11 +48,36 @@ export interface NoPrice {
   readonly why: string;
 }
 
+/** A row of the fares that names something which does not exist. */
+export interface UnmatchedRow {
+  /** The file and line of the row. */
+  readonly at: string;
+  readonly why: string;
+}
+
+/** Collects the first row of each id that a feed uses but does not define. */
+export class UnknownIds {
+  readonly #rows = new Map<string, UnmatchedRow>();
+
+  /** @param file The file that should define the id. */
+  add(at: string, column: string, id: string, file: string): NoPrice {
+    const why = `${column} "${id}" is not in ${file}`;
+    this.#rows.getOrInsert(why, { at, why });
+    return { why: `${at}: ${why}` };
+  }
+
+  list(): UnmatchedRow[] {
+    return [...this.#rows.values()];
+  }
+}
+
 export interface FareRules {
   /** Every fare that the feed lists. */
   readonly prices: readonly (Price | NoPrice)[];
   /** The parts of the feed's fares that are not used, one sentence each. */
   readonly leftOut: readonly string[];
+  /** Only v2 fares have it, because a v1 rule never takes precedence over another. */
+  readonly unmatchedRows?: readonly UnmatchedRow[];
   /** See `Timeframes`. Only v2 fares have it. */
   calendarAt?(atMs: number): string;
   /** Returns all fares that apply to a journey. */

@@ -140,7 +140,7 @@ describe('GTFS-Fares v2', () => {
   });
 
   it.each([
-    ['from_timeframe_group_id', '7 is not in timeframes.txt'],
+    ['from_timeframe_group_id', '"7" is not in timeframes.txt'],
     ['max_distance', 'depend on max_distance'],
   ])('gives no price that depends on an unknown %s', async (column, why) => {
     const files = v2(`network_id,${column},fare_product_id`, 'fast,,low', 'slow,,low', 'slow,7,high');
@@ -172,6 +172,108 @@ describe('GTFS-Fares v2', () => {
     );
     await expect(prices(MEDIA, { fareMedium: 'app' })).rejects.toThrow('no fare_media_id "app"');
     await expect(prices(v1(['a,1,EUR']), { fareMedium: 'app' })).rejects.toThrow('only GTFS-Fares v1');
+  });
+});
+
+describe('an unknown id in GTFS-Fares v2', () => {
+  const feed = (rule: string, changed: FeedFiles = {}): FeedFiles => ({
+    ...v2('network_id,from_area_id,to_area_id,fare_product_id,rule_priority', ',,,low,0', rule),
+    'areas.txt': rows('area_id', 'rhine', 'east', 'middle', 'empty'),
+    'networks.txt': rows('network_id', 'fast', 'slow'),
+    ...changed,
+  });
+  const RULE = 'fast,rhine,east,high,1';
+  const stopAreas = (...more: string[]): FeedFiles => ({
+    'stop_areas.txt': rows('area_id,stop_id', ...more, 'rhine,D', 'east,B', 'middle,H'),
+  });
+  const products = (column: string, id: string): FeedFiles => ({
+    'fare_products.txt': rows(
+      `fare_product_id,amount,currency,${column}`,
+      'low,9.90,EUR,',
+      `high,79,EUR,${id}`,
+      'high,70,EUR,',
+      'pass,1,EUR,card',
+    ),
+    'rider_categories.txt': rows('rider_category_id,is_default_fare_category', 'adult,1', 'card,0'),
+    'fare_media.txt': rows('fare_media_id', 'card'),
+  });
+
+  it.each<[string, FeedFiles, (number | undefined)[], SoldFares?]>([
+    [
+      'fare_leg_rules.txt:3: area_id "Rhine" is not in areas.txt',
+      feed('fast,Rhine,east,high,1'),
+      [990, undefined, 990],
+    ],
+    [
+      'fare_leg_rules.txt:3: area_id "Rhine" is not in stop_areas.txt',
+      feed('fast,Rhine,east,high,0', { 'areas.txt': undefined }),
+      [990, undefined, 990],
+    ],
+    [
+      'fare_leg_rules.txt:3: network_id "Fast" is not in networks.txt',
+      feed('Fast,rhine,east,high,1'),
+      [990, undefined, 990],
+    ],
+    [
+      'stop_areas.txt:2: stop_id "k" is not in stops.txt',
+      feed(RULE, stopAreas('rhine,k')),
+      [990, undefined, 990],
+    ],
+    [
+      'stop_areas.txt:2: area_id "Rhine" is not in areas.txt',
+      feed(RULE, stopAreas('Rhine,K')),
+      [undefined, undefined, 990],
+    ],
+    [
+      'route_networks.txt:2: route_id "West" is not in routes.txt',
+      feed(RULE, { 'route_networks.txt': rows('network_id,route_id', 'fast,West') }),
+      [990, undefined, 990],
+    ],
+    [
+      'fare_leg_rules.txt:3: area_id "rhine" is not in stop_areas.txt, which has no rows',
+      feed('fast,rhine,,high,1', { 'stop_areas.txt': 'area_id,stop_id' }),
+      [undefined, undefined, 990],
+    ],
+    [
+      'fare_leg_rules.txt:3: fare_product_id "High" is not in fare_products.txt',
+      feed('fast,rhine,east,High,1'),
+      [990, undefined, 990],
+      { fareProduct: ['low', 'high'] },
+    ],
+    [
+      'fare_products.txt:3: rider_category_id "Adult" is not in rider_categories.txt',
+      feed(RULE, products('rider_category_id', 'Adult')),
+      [990, undefined, 990],
+    ],
+    [
+      'fare_products.txt:3: fare_media_id "Card" is not in fare_media.txt',
+      feed(RULE, products('fare_media_id', 'Card')),
+      [990, undefined, 990],
+      { fareMedium: 'card' },
+    ],
+  ])('is named, and its journeys have no fare: %s', async (message, files, amounts, sold = {}) => {
+    expect(await prices(files, sold)).toEqual(amounts.map((amount) => amount ?? message));
+    const fares = await readFeedFares(writeFeed(files), sold);
+    expect(fares?.unmatchedRows.map(({ at, why }) => `${at}: ${why}`)).toEqual([message]);
+  });
+
+  it('leaves a journey its fare if the row could not replace the rule that gives it', async () => {
+    expect(await prices(feed(RULE, stopAreas('rhine,K', 'rhine,closed')))).toEqual([990, 7_900, 990]);
+    const matrix = v2(
+      'from_area_id,to_area_id,fare_product_id',
+      'rhine,east,high',
+      'Middle,east,low',
+      ',,low',
+    );
+    expect(await prices(matrix)).toEqual([NO_RULE, 7_900, because('"Middle"')]);
+  });
+
+  it('is not an area without stops, or one on which a rule and its stops agree', async () => {
+    for (const files of [
+      feed('fast,empty,east,high,1'),
+      feed(RULE, { 'areas.txt': rows('area_id', 'middle') }),
+    ])
+      expect((await readFeedFares(writeFeed(files)))?.unmatchedRows).toEqual([]);
   });
 });
 
@@ -208,6 +310,24 @@ describe('a timeframe', () => {
     };
     expect(fares?.of(timed)).toMatchObject({ amount });
   });
+
+  it.each([
+    ['Peek', because('timeframes.txt:3: timeframe_group_id "Peek" is not in fare_leg_rules.txt')],
+    ['evening', 990],
+  ])(
+    'in the unused group %s withholds a price only if its id resembles a used one',
+    async (group, expected) => {
+      const fares = await readFeedFares(
+        writeFeed(peak('from', `peak,07:00:00,09:00:00,work\n${group},16:00:00,18:00:00,work`)),
+      );
+      const { from, ...rest } = journey('west', 'ICE1', 'K', 'D');
+      const [noon, evening] = ['12', '17'].map((hour) =>
+        fares?.of({ ...rest, from: { ...from, departureMs: Date.parse(`2026-12-01T${hour}:00+01:00`) } }),
+      );
+      expect(noon).toMatchObject({ amount: 990 });
+      expect(evening && ('why' in evening ? evening.why : evening.amount)).toEqual(expected);
+    },
+  );
 
   it('gives no price to a journey without times', async () => {
     expect(await prices(peak('from'))).toContainEqual(because('the time of the journey is unknown'));

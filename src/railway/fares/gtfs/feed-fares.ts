@@ -9,7 +9,7 @@ import { formatAmount } from '../../../client/currency.js';
 import { plural } from '../../../text/format.js';
 import { type FeedSource, openFeed } from '../../timetable/feed-source.js';
 import { TimetableError } from '../../timetable/finding.js';
-import type { FareRules, Leg, LegTimes, NoPrice, Price, SoldFares } from './fare-rules.js';
+import type { FareRules, Leg, LegTimes, NoPrice, Price, SoldFares, UnmatchedRow } from './fare-rules.js';
 import { readFaresV1 } from './fares-v1.js';
 import { readFaresV2 } from './fares-v2.js';
 import { FeedJourneys, type Journey, type TrainLeg } from './feed-journeys.js';
@@ -19,6 +19,8 @@ export interface FeedFares {
   readonly currency: string;
   /** The parts of the feed's fares that are not used, one sentence each. */
   readonly leftOut: readonly string[];
+  /** The rows with an id that the feed does not define. The journeys that they may mean have no fare. */
+  readonly unmatchedRows: readonly UnmatchedRow[];
   /** The names of the stations at which the feed's trips call. */
   readonly stations: readonly string[];
   /** The hash of the files that were read, and of the choice of products. */
@@ -62,6 +64,21 @@ export async function readFeedFares(path: string, sold: SoldFares = {}): Promise
   return { ...fares, hash: hash.digest('hex') };
 }
 
+const UNKNOWN_IDS_SHOWN_MAX = 10;
+
+export function describeUnknownIds({ unmatchedRows }: FeedFares): string[] {
+  const more = unmatchedRows.length - UNKNOWN_IDS_SHOWN_MAX;
+  return [
+    ...unmatchedRows
+      .slice(0, UNKNOWN_IDS_SHOWN_MAX)
+      .map(
+        ({ at, why }) =>
+          `${at}: ${why}, so the journeys that the row may mean have no fare: correct or remove it`,
+      ),
+    ...(more > 0 ? [`railkv fares check lists ${plural(more, 'more unknown id')}`] : []),
+  ];
+}
+
 /** Adds each file that is read to its end to `hash`. A partial read is left out, because its length depends on timing. */
 const hashing = (feed: FeedSource, hash: Hash): FeedSource => ({
   ...feed,
@@ -88,6 +105,7 @@ async function faresOf(feed: FeedSource, rules: FareRules, version: 1 | 2): Prom
   return {
     version,
     currency,
+    unmatchedRows: rules.unmatchedRows ?? [],
     stations: journeys.stationNames(),
     leftOut: [
       ...rules.leftOut,

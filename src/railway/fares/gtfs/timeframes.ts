@@ -3,7 +3,9 @@
  * the local date and time at a stop, and not to the train's service day.
  */
 import { DAY_S } from '../../../rules/dates.js';
+import { editDistance } from '../../../rules/stations/near-names.js';
 import type { CsvRow } from '../../../text/table.js';
+import { columnName } from '../../../text/table-form.js';
 import { dateIn, isoIn } from '../../../text/time-zones.js';
 import { wholeNumber } from '../../../text/whole-number.js';
 import type { FeedSource } from '../../timetable/feed-source.js';
@@ -15,10 +17,17 @@ import { readStations } from '../../timetable/stations.js';
 import { readFareFile } from './fare-rules.js';
 
 const FILE = 'timeframes.txt';
+/** Two swapped letters count as two edits. */
+const EDITS_MAX = 2;
 const WEEKDAYS = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday'];
 
 export interface Timeframes {
   has(group: string): boolean;
+  /**
+   * Returns the groups that no rule names, and whose ids resemble one that a rule names. The spelling is the only evidence of a
+   * mistyped row, because no other file lists the groups and a feed may have unused ones.
+   */
+  misspelt(named: ReadonlySet<string>): { group: string; meant: string; at: string }[];
   /** Whether an instant at the stop with this stop_id lies in one of the group's timeframes. */
   includes(group: string, stop: string, atMs: number): boolean;
   /** Describes an instant. Instants with the same description lie in the same timeframes at every stop. */
@@ -32,6 +41,7 @@ interface Service {
 }
 
 interface Timeframe {
+  readonly line: number;
   readonly fromS: number;
   /** Exclusive. */
   readonly untilS: number;
@@ -52,10 +62,11 @@ export async function readTimeframes(feed: FeedSource): Promise<Timeframes> {
     if (fromS === undefined || untilS === undefined || fromS >= untilS || untilS > DAY_S)
       return fail(FILE, row, 'start_time and end_time must be ascending times from 00:00:00 to 24:00:00');
     const service = services.getOrInsertComputed(id, (): Service => ({ weeks: [], exceptions: new Map() }));
-    groups.getOrInsert(row.get('timeframe_group_id'), []).push({ fromS, untilS, service });
+    groups.getOrInsert(row.get('timeframe_group_id'), []).push({ line: row.line, fromS, untilS, service });
     firstRows.getOrInsert(id, row);
   }
-  if (groups.size === 0) return { has: () => false, includes: () => false, calendarAt: () => '' };
+  if (groups.size === 0)
+    return { has: () => false, misspelt: () => [], includes: () => false, calendarAt: () => '' };
   await readServices(feed, services);
   for (const [id, row] of firstRows) {
     const service = services.get(id);
@@ -68,6 +79,12 @@ export async function readTimeframes(feed: FeedSource): Promise<Timeframes> {
   const zones = [...new Set([timezone, ...[...stations.values()].map((each) => each.timezone || timezone)])];
   return {
     has: (group) => groups.has(group),
+    misspelt: (named) =>
+      [...groups].flatMap(([group, [first]]) =>
+        (named.has(group) ? [] : [...named])
+          .filter((meant) => meant !== '' && editDistance(columnName(group), columnName(meant)) <= EDITS_MAX)
+          .map((meant) => ({ group, meant, at: `${FILE}:${first?.line}` })),
+      ),
     calendarAt: (atMs) =>
       zones
         .flatMap((zone) => {

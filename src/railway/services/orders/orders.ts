@@ -44,7 +44,7 @@ import { SavedPassengers } from './buyers/saved-passengers.js';
 import { Checkout } from './checkout.js';
 import { FareQuotes } from './fares/fare-quotes.js';
 import { FareTables } from './fares/fare-tables.js';
-import { FareWatch } from './fares/fare-watch.js';
+import { classesOfLine, FareWatch } from './fares/fare-watch.js';
 import { LineSchedules } from './fares/line-schedules.js';
 import { Pricing } from './fares/pricing.js';
 import { RunPlans } from './fares/run-plans.js';
@@ -97,9 +97,10 @@ export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
 
   constructor(private readonly options: OrdersOptions) {
     const { railkv, tariff, clock, log } = options;
-    const pricing = new Pricing(railkv.tickets, tariff().isSample);
     const schedules = new LineSchedules(railkv.itineraries);
-    this.#fareWatch = new FareWatch({ tickets: railkv.tickets, schedules, pricing, tariff, clock, log });
+    const timetable = { tickets: railkv.tickets, schedules, clock };
+    const pricing = new Pricing(railkv.tickets, (line) => classesOfLine(line, timetable), tariff().isSample);
+    this.#fareWatch = new FareWatch({ ...timetable, pricing, tariff, log });
     const plans = new RunPlans(railkv.tickets, clock);
     this.#quotes = new FareQuotes(plans, pricing);
     this.#tables = new FareTables(schedules, plans, pricing, clock);

@@ -168,7 +168,8 @@ export class FareTables {
       { run, version: planVersion, stops, classes, timezone, departureDay },
       tariff,
     );
-    this.#kept.set(key, table);
+    // The table may have been computed with newer fares than those of the key.
+    if ((await this.pricing.faresFor(tariff.fares)) === fares) this.#kept.set(key, table);
     return table;
   }
 

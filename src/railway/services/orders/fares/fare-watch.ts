@@ -95,14 +95,20 @@ export class FareWatch implements Worker, HasFaults {
     if (this.#checked?.table !== table || this.#checked.lines !== lines) this.#changedMs = beganMs;
     else if (beganMs < this.#dueMs) return;
     this.#checked = { table, lines };
+    const classes = new Map<string, ReadonlySet<string>>();
     try {
       const fares = await pricing.refresh(table);
       const withdrawn = new Set(listed.flatMap((each) => (each.withdrawn ? each.line : [])));
-      const report = await checkLines(fares, (line) => this.#checkLine(fares, line, withdrawn.has(line)));
+      const report = await checkLines(fares, async (line) => {
+        const checked = await this.#checkLine(fares, line, withdrawn.has(line));
+        classes.set(line, checked.classes);
+        return checked;
+      });
       // Fare rows that match no train are not a fault before the first import, or if they belong to the sample fares, whose
       // timetable may not have been imported.
       this.#report(faultsOf(lines === 0 || isSample === true ? { ...report, unmatchedRows: [] } : report));
     } finally {
+      pricing.setClasses(classes);
       const nowMs = clock.monotonicMs();
       this.#dueMs =
         nowMs + Math.max(Math.min(beganMs - this.#changedMs, PAUSE_MS_MAX), (nowMs - beganMs) * IDLE_FACTOR);
@@ -117,12 +123,8 @@ export class FareWatch implements Worker, HasFaults {
     const { tickets, schedules, clock } = this.parts;
     const known = this.#lines.get(line);
     if (isWithdrawn && known?.report.runs === 0 && clock.monotonicMs() < known.untilMs) return known.report;
-    const current = (await schedules.read(line, {})).filter(
-      ({ dayStartsMs, stops }) =>
-        (dayStartsMs.at(-1) ?? 0) + 1_000 * (stops.at(-1)?.arrivalS ?? 0) > clock.wallMs(),
-    );
-    const runs = current.map(({ train, dates }) => ({ line, train, date: dates.at(-1)! }));
-    const key = JSON.stringify([fares.hash, runs, current.map(({ id }) => id)]);
+    const { runs, ids } = await lastRuns(schedules, line, clock);
+    const key = JSON.stringify([fares.hash, runs, ids]);
     if (known?.key === key && clock.monotonicMs() < known.untilMs) return known.report;
     const whole = await checkLine(fares, plansOf(tickets, runs));
     const report = { ...whole, unpriced: examplesOf(whole.unpriced) };
@@ -137,6 +139,29 @@ export class FareWatch implements Worker, HasFaults {
         this.parts.log.warn({ kind, why: cause }, 'fares do not match the timetable');
     this.#faults = faults;
   }
+}
+
+/** Returns the last run of each schedule that has not ended, and the ids of those schedules. */
+async function lastRuns(schedules: LineSchedules, line: string, clock: Clock) {
+  const current = (await schedules.read(line, {})).filter(
+    ({ dayStartsMs, stops }) =>
+      (dayStartsMs.at(-1) ?? 0) + 1_000 * (stops.at(-1)?.arrivalS ?? 0) > clock.wallMs(),
+  );
+  return {
+    runs: current.map(({ train, dates }) => ({ line, train, date: dates.at(-1)! })),
+    ids: current.map(({ id }) => id),
+  };
+}
+
+/** Returns the classes of the runs that a check of the line reads. @throws RailkvError if the line does not respond */
+export async function classesOfLine(
+  line: string,
+  { tickets, schedules, clock }: Pick<FareWatchParts, 'tickets' | 'schedules' | 'clock'>,
+): Promise<ReadonlySet<string>> {
+  const classes = new Set<string>();
+  for await (const { inventory } of plansOf(tickets, (await lastRuns(schedules, line, clock)).runs))
+    for (const each of inventory) classes.add(each.class);
+  return classes;
 }
 
 const examplesOf = (unpriced: readonly UnpricedJourney[]): UnpricedJourney[] =>

@@ -1,9 +1,11 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../../env/env.js';
+import { RailkvError } from '../../../../proto/errors.js';
 import type { FareTable } from '../../../fares/fare-table.js';
 import { FakeTimetable } from '../../../fares/testing/fare-fixtures.js';
 import { DEFAULT_RULES } from '../../../sales/rules/rules.js';
+import { amountsOf } from './fare-quotes.js';
 import { FareWatch } from './fare-watch.js';
 import { LineSchedules } from './line-schedules.js';
 import { Pricing } from './pricing.js';
@@ -22,11 +24,44 @@ const SHORE = [
 ];
 
 const planOf = (line: string, ...codes: string[]): Plan =>
-  ({ run: { line }, stops: codes.map((station) => ({ station })) }) as unknown as Plan;
+  ({ run: { line }, classes: ['second'], stops: codes.map((station) => ({ station })) }) as unknown as Plan;
+
+const classesOf = async (): Promise<ReadonlySet<string>> => new Set(['second', 'first']);
+
+describe('a fixed fare in a class that a run lacks', () => {
+  const pairs = [{ at: 'f.csv:2', line: '', from: 'ASH', to: 'ELM', class: 'sleeper', amount: 900 }];
+  const rates = [{ at: 'r.csv:2', class: 'second', bands: [{ fromKm: 0, perKm: 10 }], step: 1 }];
+  const positions = ['ASH', 'ELM'].map((station, km) => ({ at: 'k.csv', line: '', station, km }));
+  const table = { ...TABLE, pairs, rates, positions };
+  const plan = planOf('lake', 'ASH', 'ELM');
+  const priceWith = async (pricing: Pricing) => amountsOf(plan, await pricing.faresFor(table, plan), 0, 1);
+
+  it('changes no price if another train has it, and concurrent orders read the line once', async () => {
+    const read = vi.fn(async () => new Set(['sleeper']));
+    const pricing = new Pricing(new FakeTimetable(), read);
+    expect(await Promise.all([priceWith(pricing), priceWith(pricing)])).toEqual([[10], [10]]);
+    expect(read).toHaveBeenCalledOnce();
+  });
+
+  it.each([
+    ['no train has it', classesOf],
+    ['the line cannot be read', () => Promise.reject(new RailkvError('LINE_NOT_FOUND', 'no such line'))],
+  ])(
+    'withholds the price from the first order on if %s, until a check finds the class',
+    async (_why, read) => {
+      const pricing = new Pricing(new FakeTimetable(), read);
+      expect(await priceWith(pricing)).toEqual([undefined]);
+      const { hash } = await pricing.refresh(table);
+      pricing.setClasses(new Map([['lake', new Set(['second', 'sleeper'])]]));
+      expect(await priceWith(pricing)).toEqual([10]);
+      expect((await pricing.faresFor(table)).hash).not.toBe(hash);
+    },
+  );
+});
 
 it('concurrent orders share one lookup, and a newly imported line causes another', async () => {
   const timetable = new FakeTimetable();
-  const pricing = new Pricing(timetable);
+  const pricing = new Pricing(timetable, classesOf);
   await Promise.all([1, 2, 3].map(() => pricing.faresFor(TABLE, planOf('lake', 'ASH', 'ELM'))));
   expect(timetable.lookups).toBe(1);
   timetable.stationsOf['shore'] = SHORE;
@@ -38,7 +73,7 @@ it('a failed lookup fails its order, and the next order tries again', async () =
   const timetable = new FakeTimetable();
   const failures = [new Error('no node responds')];
   const lines = () => (failures.length > 0 ? Promise.reject(failures.pop()) : timetable.lines());
-  const pricing = new Pricing({ stations: timetable.stations, lines });
+  const pricing = new Pricing({ stations: timetable.stations, lines }, classesOf);
   await expect(pricing.faresFor(TABLE, planOf('lake', 'ELM'))).rejects.toThrow('no node responds');
   expect((await pricing.faresFor(TABLE, planOf('lake', 'ELM'))).table).toBe(TABLE);
 });
@@ -56,7 +91,7 @@ function startWatch(isSample: boolean, dates = ['2030-01-01']) {
   const watch = new FareWatch({
     tickets,
     schedules,
-    pricing: new Pricing(tickets),
+    pricing: new Pricing(tickets, classesOf),
     tariff,
     clock,
     log: { ...silentLogger, warn },
