@@ -107,6 +107,22 @@ describe.skipIf(lacksProgram('command -v helm'))('the Helm chart', () => {
     expect(() => render('--set', 'archive.claim=b')).toThrow(/archive.copyClaim/);
   });
 
+  it('mounts the archive in the admin pod only on request', () => {
+    const admin = (...values: string[]) =>
+      JSON.stringify(render(...BACKUP, ...values).filter(({ metadata }) => metadata.name === 'rail-admin'));
+    expect(admin()).not.toContain('claimName');
+    expect(admin('--set', 'archive.mountInAdmin=true')).toContain('"claimName":"b"');
+  });
+
+  it("gives every periodic job a deadline, and runs the archive job in the railway's time zone", () => {
+    const objects = render(...BACKUP, '--set', 'archive.timeZone=Asia/Shanghai');
+    const withDeadline = { jobTemplate: { spec: { activeDeadlineSeconds: expect.any(Number) } } };
+    expect(objects.filter(({ kind }) => kind === 'CronJob').map(({ spec }) => spec)).toMatchObject([
+      { ...withDeadline, timeZone: 'Asia/Shanghai' },
+      withDeadline,
+    ]);
+  });
+
   it("restores without changing the nodes' pods, and stops once the source is empty", () => {
     const access = 'backup.caFile=/files/ca.crt,backup.accountAnnotations.role=rail';
     const restoring = (values: string) => render(...BACKUP, '--set', `${access},${values}`);

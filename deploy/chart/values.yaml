@@ -58,6 +58,8 @@ backup: {}
 noBackup: false
 # Archives departed runs to two existing claims on different disks: { claim: NAME, copyClaim: NAME, keep: 35d, schedule: '30 1 * * *' }.
 # singleCopy: true replaces copyClaim. A schedule that is not daily needs `every`, such as 7d, after which `railkv status` expects the next run.
+# timeZone, such as Asia/Shanghai, is the zone of the schedule. The default is that of the control plane, which is usually UTC.
+# mountInAdmin: true lets the admin pod read the archive (docs/kubernetes.md#reading-the-archive).
 archive: {}
 
 # Fills the new volumes of an installation from a backup (docs/kubernetes.md#restoring). It never changes a volume that has data.

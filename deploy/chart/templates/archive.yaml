@@ -15,6 +15,9 @@ metadata:
   labels: {{- include "railkv.labels" (list $ "archive") | nindent 4 }}
 spec:
   schedule: {{ .schedule | default "30 1 * * *" | quote }}
+  {{- with .timeZone }}
+  timeZone: {{ . | quote }}
+  {{- end }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:

@@ -11,8 +11,8 @@
 {{- $_ := set $env "RAILKV_ADDRESS_MAP" (printf "%s=%s-bank.%s:7600" $bank .Release.Name (include "railkv.domain" .)) }}
 {{- end }}
 {{- $admin := dict "name" "admin" "args" (list "admin") "resources" $others "env" $env }}
-{{- /* The reconciliation after a restore reads the archive. */}}
-{{- if and .Values.archive (include "railkv.restores" .) }}
+{{- /* The reconciliation after a restore reads the archive. A permanent mount could keep the nightly Job from its claim. */}}
+{{- if and .Values.archive (or .Values.archive.mountInAdmin (include "railkv.restores" .)) }}
 {{- $_ := set $admin "claims" (dict "archive" .Values.archive.claim) }}
 {{- end }}
 {{- $all = append $all $admin }}

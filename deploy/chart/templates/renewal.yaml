@@ -25,5 +25,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
+      # A Job whose pod never starts would otherwise keep all later ones from running.
+      activeDeadlineSeconds: 3600
       backoffLimit: 2
       template: {{- include "railkv.jobPod" (dict "root" . "step" "renew" "account" $name "release" (include "railkv.release" . | fromJson)) | nindent 8 }}
