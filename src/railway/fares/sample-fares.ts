@@ -5,6 +5,13 @@ import { fail } from '../../env/invariant.js';
 import { readTable } from '../../text/table.js';
 import { trainName } from './fare-table.js';
 
+/**
+ * Returns the order rules of a trial that names none. Only invented fares get the sample's reductions.
+ * @param examples The package's folder of examples.
+ */
+export const trialRules = (examples: string, hasInventedFares: boolean): string =>
+  join(examples, hasInventedFares ? 'sample-rules.yaml' : 'high-limits.yaml');
+
 /** Returns the trains of the sample timetable. @param fares The folder of the sample fares. */
 export async function sampleTrains(fares: string): Promise<ReadonlySet<string>> {
   const path = join(fares, '..', 'sample-feed', 'trips.txt');

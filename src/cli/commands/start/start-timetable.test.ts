@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunPlan } from '../../../client/index.js';
@@ -42,6 +42,16 @@ const cluster = (published: RunPlan[]) =>
   });
 
 describe('start --feed', () => {
+  it('adds reduced fares only to invented fares', async () => {
+    const hasReductions = async (values: Partial<TimetableFlags>, services = '') =>
+      readFileSync((await starter(services)(values)).rules, 'utf8').includes('reducedFares');
+    expect(await hasReductions({})).toBe(true);
+    expect(await hasReductions({ feed: writeFeed({}), from: '2026-12-01', trialFares: true })).toBe(true);
+    expect(await hasReductions({ feed: writeFeed(FARES), from: '2026-12-01' })).toBe(false);
+    expect(await hasReductions({ fares: writeFeed(FARES) })).toBe(false);
+    expect(await hasReductions({}, 'services: { fares: tariff }\n')).toBe(false);
+  });
+
   it('publishes a week with the default seats, and suggests a journey that has a fare', async () => {
     const path = writeFeed(FARES);
     const { feed, fareArguments } = await starter()({ feed: path, from: '2026-12-01' });

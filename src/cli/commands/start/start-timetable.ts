@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import { trialRules } from '../../../railway/fares/sample-fares.js';
 import { TRIAL_FARES_TEXT } from '../../../railway/fares/trial-fares.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { soldFareOptions } from '../../fare-options.js';
@@ -24,6 +25,8 @@ export interface StartTimetable {
   readonly feed: OwnFeed | undefined;
   /** The options of `railkv services` that select the fares. */
   readonly fareArguments: readonly string[];
+  /** The path of the order rules that apply unless the cluster file names others. */
+  readonly rules: string;
   /** The lines for the start screen that label trial fares. */
   readonly fareNotes: readonly string[];
   /** Stores the choices for later starts. The data directory must exist. */
@@ -108,6 +111,7 @@ export async function startTimetable(
   return {
     feed,
     fareArguments: fareArguments(fares, file),
+    rules: trialRules(examples, isTrial || (isSample && services?.fares === undefined)),
     fareNotes: isTrial ? TRIAL_NOTES : [],
     remember() {
       if (!isSample) rememberFeed(file.places.data, { ...saved, lineBy: feed?.lineBy ?? values.lineBy });

@@ -31,7 +31,7 @@ import { clusterFileToStart, fileOptions } from './first-file.js';
 import { startCluster } from './flow.js';
 import { RollingWindow } from './rolling-window.js';
 import { publishSample, sampleFeedPath } from './sample.js';
-import { startTimetable, timetableOptions } from './start-timetable.js';
+import { type StartTimetable, startTimetable, timetableOptions } from './start-timetable.js';
 import { clusterExport } from './suggestions.js';
 
 /** The time zone of the sample's trains, which decides its first date. */
@@ -130,7 +130,7 @@ export function addStart(parent: Command, cli: Cli): void {
             nowMs: () => performance.now(),
             wait,
             signals,
-            sidecars: values.services ? sidecarsOf(file, timetable.fareArguments, host, terminal) : undefined,
+            sidecars: values.services ? sidecarsOf(file, timetable, host, terminal) : undefined,
             web: values.services && values.web ? webOf(file, host, terminal) : undefined,
           },
         );
@@ -144,11 +144,10 @@ export function addStart(parent: Command, cli: Cli): void {
 
 function sidecarsOf(
   file: ClusterFile,
-  fareArguments: readonly string[],
+  { fareArguments, rules }: StartTimetable,
   { main }: CliHost,
   terminal: Terminal,
 ): Sidecars {
-  const rules = join(packageRoot(main), 'examples', 'sample-rules.yaml');
   return new Sidecars({
     file,
     main,

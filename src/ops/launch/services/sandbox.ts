@@ -5,6 +5,7 @@
 
 import { dirname, join } from 'node:path';
 import type { Env } from '../../../env/env.js';
+import { trialRules } from '../../../railway/fares/sample-fares.js';
 import {
   LedgerInUse,
   type RunningBank,
@@ -52,9 +53,10 @@ export async function openSandbox(
       `--sandbox is for trials without real money, but the cluster file sends payments to ${provider}`,
       'leave --sandbox out, or set services.payments.provider to sandbox',
     );
+  const hasInventedFares = values.trialFares !== undefined || (values.fares ?? section?.fares) === undefined;
   const completed = {
     ...(section?.fares === undefined && { fares: join(samples, 'sample-fares') }),
-    ...(section?.rules === undefined && { rules: join(samples, 'sample-rules.yaml') }),
+    ...(section?.rules === undefined && { rules: trialRules(samples, hasInventedFares) }),
     ...(file === undefined && values.passengerKeyFrom === undefined && { defaultSecret: trialSecret() }),
     ...values,
   };
