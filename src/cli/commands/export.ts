@@ -76,7 +76,8 @@ export function addExport(parent: Command, cli: Cli) {
 
 async function exportOrders(invocation: Invocation, values: ExportFlags): Promise<Result> {
   const { terminal } = invocation;
-  const { cursor: cursorFile, out, follow = false } = values;
+  const { cursor: cursorFile, follow = false } = values;
+  const out = values.out === '-' ? undefined : values.out;
   if (cursorFile !== undefined && out !== undefined && resolve(cursorFile) === resolve(out))
     throw new UsageError(`--cursor and --out are both ${out}`, 'give each its own file');
   const cursor =

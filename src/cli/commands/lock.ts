@@ -11,7 +11,7 @@ import { parseDurationFlag } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 import type { Terminal } from '../terminal.js';
-import { ttlOf } from './kv/values.js';
+import { readValue, ttlOf } from './kv/values.js';
 import { LockJob } from './lock-job.js';
 
 const ENDING_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
@@ -47,7 +47,10 @@ export function addLock(parent: Command, cli: Cli) {
     .argument('<command...>', 'the program and its arguments, after --')
     .option('--ttl <duration>', 'how long the lock outlives a holder that crashes, from 5s to 400d', '30s')
     .option('--wait <duration>', 'give up after this time; 0 tries once (default: wait without a limit)')
-    .option('--value <text>', 'the value of the key while the lock is held (default: the caller name)');
+    .option(
+      '--value <text>',
+      'the value of the key while the lock is held; `-` reads it from standard input (default: the caller name)',
+    );
   const command = clusterOptions(own);
   addExamples(
     command,
@@ -73,7 +76,7 @@ async function runLocked(
   const options = {
     ttlMs,
     ...(values.wait !== undefined && { waitMs: parseDurationFlag(values.wait) }),
-    ...(values.value !== undefined && { value: values.value }),
+    ...(values.value !== undefined && { value: await readValue(values.value, invocation.terminal) }),
   };
   const { kv } = await invocation.client();
   const lock = await unlessSignalled((signal) => kv.lock(key, { ...options, ...invocation.call, signal }));

@@ -129,7 +129,8 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   TOO_MANY_DEBTS: 'refund the payment manually at the provider, then check the order: railkv order REFERENCE',
   KEY_NOT_FOUND: 'list keys: railkv kv scan',
   CAS_MISMATCH: 'read the current value (railkv kv get KEY), then retry with it',
-  NOT_A_NUMBER: 'read the current value: railkv kv get KEY; only integers can be decremented',
+  NOT_A_NUMBER:
+    'read the current value: railkv kv get KEY; a counter is an integer without spaces or a line break, such as echo adds',
   BELOW_FLOOR: 'read the current value: railkv kv get KEY; subtract less, or lower --floor',
   ABOVE_CEILING: 'read the current value: railkv kv get KEY; add less, or raise the ceiling',
   RESULT_TOO_LARGE: 'read fewer keys in one transaction, or read large values separately: railkv kv get KEY',

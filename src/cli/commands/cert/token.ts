@@ -63,7 +63,8 @@ export function addCertToken(parent: Command, cli: Cli): void {
       const firstCommand =
         role === 'keys' ? `kv scan${prefixes ? ` ${shellWord(prefixes[0] ?? '')}` : ''}` : 'query';
       const expires = new Date(validity.nowMs + validity.lengthMs).toISOString();
-      if (out === undefined) return { human: `${token}\n`, json: { caller, role, prefixes, expires, token } };
+      if (out === undefined || out === '-')
+        return { human: `${token}\n`, json: { caller, role, prefixes, expires, token } };
       checkReplacesToken(out);
       writeNewFiles([{ path: out, text: `${token}\n`, secret: true }], force === true);
       return {

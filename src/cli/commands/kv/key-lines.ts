@@ -9,6 +9,7 @@ import { checkedEncoding, decoderOf, EncodingError } from '../../../text/encodin
 import { FILE_LIMITS, statedLimit } from '../../../text/file-limits.js';
 import { TextFileError } from '../../../text/text-file.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
+import { jsonValue, VALUE_FORM } from './json-value.js';
 
 export interface KeyLine {
   readonly key: string;
@@ -22,18 +23,9 @@ const FORM =
 /** An export of a key with the longest TTL must load on a machine whose clock is behind that of the cluster. */
 const CLOCK_TOLERANCE_MS = 86_400_000;
 
-const text = z
-  .string()
-  .refine((each) => each.isWellFormed())
-  .transform((each) => Buffer.from(each));
-
 const lineSchema = z.strictObject({
   key: z.string(),
-  value: z.union([
-    text,
-    z.strictObject({ text }).transform((each) => each.text),
-    z.strictObject({ base64: z.base64() }).transform(({ base64 }) => Buffer.from(base64, 'base64')),
-  ]),
+  value: jsonValue,
   expires: z.iso.datetime({ offset: true }).nullish(),
   revision: z.number().optional(), // An export has it, but the cluster assigns a new one.
 });
@@ -64,12 +56,12 @@ const isTooLong = (line: string): boolean => line.length > FILE_LIMITS.keyLine.m
 /** @returns the key, or the fault of the line */
 function parseLine(line: string, nowMs: number): KeyLine | string {
   if (isTooLong(line)) return statedLimit(FILE_LIMITS.keyLine);
+  if (line.trimStart().startsWith('['))
+    return `the file is a JSON array, but it must have one object on each line: convert it with jq -c '.[]'`;
   const json = parseJson(line);
   if (json === undefined) return `this is not complete JSON: ${FORM}`;
   const { data, error } = lineSchema.safeParse(json);
-  if (error?.issues.every(({ path }) => path[0] === 'expires'))
-    return '"expires" must be a time with seconds and a zone, such as "2030-01-31T08:00:00Z", or null';
-  if (data === undefined) return FORM;
+  if (data === undefined) return faultOf(error.issues);
   const { key, value, expires } = data;
   if (isServiceKey(key)) return 'keys that begin with railkv/ belong to the services: remove the line';
   const problem = keyProblem(key) ?? valueProblem('value', value);
@@ -78,6 +70,17 @@ function parseLine(line: string, nowMs: number): KeyLine | string {
   if (expiresMs !== undefined && expiresMs > nowMs + TTL_MS_MAX + CLOCK_TOLERANCE_MS)
     return `"expires" is ${expires}, but a TTL may be at most 400 days: remove the field to make the key permanent`;
   return { key, value, expiresMs };
+}
+
+function faultOf(issues: readonly z.core.$ZodIssue[]): string {
+  for (const issue of issues)
+    if (issue.code === 'unrecognized_keys' && issue.path.length === 0)
+      return `the field ${JSON.stringify(issue.keys[0]?.slice(0, 80))} is unknown: correct or remove it, because ${FORM}`;
+  const field = issues[0]?.path[0];
+  if (field === 'expires')
+    return '"expires" must be a time with seconds and a zone, such as "2030-01-31T08:00:00Z", or null';
+  if (field === 'value') return `"value" must be ${VALUE_FORM}`;
+  return field === undefined ? FORM : `"${String(field)}" is missing or has the wrong type: ${FORM}`;
 }
 
 async function encodingOf(path: string): Promise<string> {

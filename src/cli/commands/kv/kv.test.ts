@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type KvScanOptions, RailkvError } from '../../../client/index.js';
 import { boundsOf } from '../../../client/kv/key-ranges.js';
 import { EXIT } from '../../../proto/exit-codes.js';
@@ -70,6 +70,43 @@ describe('kv', () => {
       terminal,
     );
     expect(String(put)).toBe('from a pipe');
+  });
+
+  it('compares with or sets what standard input holds, but not both', async () => {
+    const requests: string[] = [];
+    const cas = async (value: string, expected: string) => {
+      const terminal = new FakeTerminal();
+      terminal.input = 'piped';
+      const compareAndSet = (_key: string, request: { expected: unknown; value: unknown }) => {
+        requests.push(`${request.expected} to ${request.value}`);
+        return Promise.resolve({ swapped: true as const, position, revision: 7 });
+      };
+      return (
+        await runWith(['kv', 'cas', 'a', value, '--expect', expected], { kv: { compareAndSet } }, terminal)
+      ).code;
+    };
+    expect([await cas('-', 'old'), await cas('new', '-'), await cas('-', '-')]).toEqual([
+      EXIT.ok,
+      EXIT.ok,
+      EXIT.usage,
+    ]);
+    expect(requests).toEqual(['old to piped', 'piped to new']);
+  });
+
+  it('takes the values of an export in a transaction', async () => {
+    const txn = vi.fn(() => Promise.resolve({ succeeded: true, revision: 7, results: [], position }));
+    const run = (value: unknown) =>
+      runWith(['kv', 'txn', JSON.stringify({ success: [{ op: 'put', key: 'a', value }] })], { kv: { txn } });
+    await run({ base64: '/w==' });
+    expect(txn).toHaveBeenCalledWith(
+      { success: [{ op: 'put', key: 'a', value: Buffer.of(255) }] },
+      expect.anything(),
+    );
+    expect((await run(5)).stderr).toContain('{"base64": TEXT}');
+  });
+
+  it('says how to give a value that begins with a dash', async () => {
+    expect((await runWith(['kv', 'put', 'a', '-Xmx512m'], {})).stderr).toContain('after --');
   });
 
   it('scans a prefix, and prints the command for the next page', async () => {

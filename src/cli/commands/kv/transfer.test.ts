@@ -59,10 +59,12 @@ it('an import reads a file as Windows saves it, and the last line of a key wins'
 
 it.each([
   ['a truncated line', '{"key":"b","val', 'not complete JSON'],
-  ['a misspelt field', '{"key":"b","value":"","expire":null}', 'a line must be'],
+  ['a misspelt field', '{"key":"b","value":"","expire":null}', 'the field "expire" is unknown'],
+  ['an array', '[', 'a JSON array'],
+  ['a number as a key', '{"key":7,"value":""}', '"key" is missing or has the wrong type'],
   ['a date without a time', '{"key":"b","value":"","expires":"2030-01-01"}', '"expires" must be a time'],
   ['an expiry beyond the longest TTL', '{"key":"b","value":"","expires":"9999-12-31T00:00:00Z"}', '400 days'],
-  ['bad base64', '{"key":"b","value":{"base64":"?"}}', 'a line must be'],
+  ['bad base64', '{"key":"b","value":{"base64":"?"}}', '"value" must be'],
   ['a key of the services', '{"key":"railkv/b","value":""}', 'belong to the services'],
   ['a large value', `{"key":"b","value":"${'v'.repeat(70_000)}"}`, 'value '],
   ['an endless line', 'x'.repeat(2_000_000), 'may have at most'],

@@ -28,6 +28,7 @@ An operation has "op" and "key", and these fields:
   put           "value", and optionally "ttlMs"
   add           optionally "by", "floor", "ceiling" and "ttlMs"
   renew         "ttlMs"
+A "value" is a text, or {"base64": TEXT} as in the output of railkv kv export.
 Different keys must begin with the same tag in braces, such as {acct7}. The exit code is 1 if a condition does not hold.`;
 
 export function addTxn(kv: Command, cli: Cli): void {
@@ -45,7 +46,7 @@ export function addTxn(kv: Command, cli: Cli): void {
   );
   clusterOptions(requestIdOption(command)).action((argument, values) =>
     cli.run(command, 'changes', async (invocation) => {
-      const transaction = parse(argument === '-' ? await readInput(invocation) : argument);
+      const transaction = await parse(argument === '-' ? await readInput(invocation) : argument);
       const client = await invocation.client();
       const result = await settled(
         client.kv.txn(transaction, { ...invocation.call, ...requestIdOf(values) }),
@@ -80,10 +81,21 @@ async function readInput({ terminal }: Invocation): Promise<string> {
 }
 
 /** The SDK checks every field of the result. */
-function parse(text: string): KvTransaction {
+async function parse(text: string): Promise<KvTransaction> {
+  const { jsonValue, VALUE_FORM } = await import('./json-value.js'); // Its library would slow the start of every kv command.
+  const withBytes = (name: string, value: unknown): unknown => {
+    if (name !== 'value' || typeof value === 'string' || value === null) return value;
+    const { data } = jsonValue.safeParse(value);
+    if (data !== undefined) return data;
+    throw new UsageError(
+      `a "value" of the transaction is ${JSON.stringify(value).slice(0, 80)}`,
+      `write it as ${VALUE_FORM}`,
+    );
+  };
   try {
-    return JSON.parse(text) as KvTransaction;
+    return JSON.parse(text, withBytes) as KvTransaction;
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     throw new UsageError(
       `the transaction is not valid JSON: ${describe(error)}`,
       'see the form and an example: railkv kv txn --help',

@@ -1,5 +1,6 @@
 /** What the commands for plain keys share: values, TTLs and progress. */
 import type { KvEntry, KvTxnResult } from '../../../client/index.js';
+import { PLAIN_VALUE_BYTES_MAX } from '../../../proto/keys.js';
 import { TTL_MS_MAX, TTL_MS_MIN } from '../../../proto/kv-txn.js';
 import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -18,6 +19,17 @@ export function countingProgress(terminal: Terminal, done: string): (count: numb
     reportedMs = terminal.now();
     terminal.err(`${done} ${count} keys so far\n`);
   };
+}
+
+/** Returns the value that an argument gives. `-` stands for the bytes of standard input. */
+export async function readValue(argument: string, terminal: Terminal): Promise<string | Uint8Array> {
+  if (argument !== '-') return argument;
+  const value = await terminal.readInput(PLAIN_VALUE_BYTES_MAX);
+  if (value.length <= PLAIN_VALUE_BYTES_MAX) return value;
+  throw new UsageError(
+    `standard input exceeds the value size limit of ${PLAIN_VALUE_BYTES_MAX} bytes (64 KiB)`,
+    'split the value over several keys, or store it elsewhere and put its address here; this limit is not configurable',
+  );
 }
 
 /** Converts `--ttl` to SDK call options. The result is empty if the flag was not given. */

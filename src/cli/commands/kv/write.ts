@@ -1,7 +1,6 @@
 /** The subcommands of `railkv kv` that change keys, except `txn`. */
 import { type Command, Option } from '@commander-js/extra-typings';
 import type { KvCounter, KvSettlement } from '../../../client/index.js';
-import { PLAIN_VALUE_BYTES_MAX } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { escapeControls } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -10,7 +9,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, optionGroup, parseCount, requestIdOf, requestIdOption } from '../../options.js';
 import { jsonBytes } from '../../output/json.js';
 import { settled } from '../../settled.js';
-import { countingProgress, textOf, ttlOf, txnJson } from './values.js';
+import { countingProgress, readValue, textOf, ttlOf, txnJson } from './values.js';
 
 const writing = optionGroup((command: Command) => clusterOptions(requestIdOption(command)));
 
@@ -33,7 +32,7 @@ export function addPut(kv: Command, cli: Cli): void {
   writing(command).action((key, value, values) =>
     cli.run(command, 'changes', async (invocation) => {
       const ttl = ttlOf(values.ttl);
-      const bytes = value === '-' ? await readValue(invocation) : value;
+      const bytes = await readValue(value, invocation.terminal);
       const client = await invocation.client();
       const { position, revision, replayed } = await settled(
         client.kv.put(key, bytes, { ...ttl, ...invocation.call, ...requestIdOf(values) }),
@@ -44,15 +43,6 @@ export function addPut(kv: Command, cli: Cli): void {
         replayed,
       };
     }),
-  );
-}
-
-async function readValue({ terminal }: Invocation): Promise<Uint8Array> {
-  const value = await terminal.readInput(PLAIN_VALUE_BYTES_MAX);
-  if (value.length <= PLAIN_VALUE_BYTES_MAX) return value;
-  throw new UsageError(
-    `standard input exceeds the value size limit of ${PLAIN_VALUE_BYTES_MAX} bytes (64 KiB)`,
-    'split the value over several keys, or store it elsewhere and put its address here; this limit is not configurable',
   );
 }
 
@@ -104,8 +94,8 @@ export function addCas(kv: Command, cli: Cli): void {
     .command('cas')
     .description('Compare and set: write a value only if the key has the expected value.')
     .argument('<key>')
-    .argument('<value>')
-    .option('--expect <value>', 'the expected current value')
+    .argument('<value>', 'the new value; `-` reads it from standard input')
+    .option('--expect <value>', 'the expected current value; `-` reads it from standard input')
     .option('--absent', 'expect that the key does not exist')
     .option(
       '--ttl <duration>',
@@ -126,8 +116,18 @@ export function addCas(kv: Command, cli: Cli): void {
       if ((values.expect === undefined) !== (values.absent === true)) {
         throw new UsageError('exactly one expectation is required', 'give either --expect VALUE or --absent');
       }
-      const { expect: expected = null, keepTtl } = values;
-      const request = { expected, value, ...ttlOf(values.ttl), ...(keepTtl && { keepTtl }) };
+      const { expect, keepTtl } = values;
+      if (value === '-' && expect === '-')
+        throw new UsageError(
+          'the value and --expect are both `-`, but standard input holds only one value',
+          'give one of the two as an argument',
+        );
+      const request = {
+        ...ttlOf(values.ttl),
+        ...(keepTtl && { keepTtl }),
+        expected: expect === undefined ? null : await readValue(expect, invocation.terminal),
+        value: await readValue(value, invocation.terminal),
+      };
       const client = await invocation.client();
       const answer = await settled(
         client.kv.compareAndSet(key, request, { ...invocation.call, ...requestIdOf(values) }),
