@@ -45,14 +45,15 @@ describe('railkv doctor before an upgrade', () => {
       'limits: { answers: 1MiB, checkpointsAtOnce: 1 }',
       ['checkpointsAtOnce and limits.answers'],
     ],
-    [FLOOR_LEVEL, 'limits: {', ['could not be ruled out']],
+    [FLOOR_LEVEL, 'limits: {', ['could not be ruled out', 'could not be ruled out']],
+    [FLOOR_LEVEL, 'services: { mail: { from: A @ B <a@b.example> } }', ['every e-mail fails']],
     [VERSIONS.level, 'cluster: { sales: told }', []],
   ])(
     'at level %i, and with the file %j, names only the breaks that have evidence',
     async (level, text, facts) => {
       const { stdout } = await doctor(level, text, '-o', 'json');
       expect(JSON.parse(stdout).upgrade).toMatchObject(
-        facts.map((fact) => ({ id: 'former-names', because: expect.stringContaining(fact) })),
+        facts.map((fact) => ({ because: expect.stringContaining(fact) })),
       );
     },
   );

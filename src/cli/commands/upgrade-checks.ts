@@ -8,6 +8,7 @@ import type { Examination } from '../../health/doctor/examination.js';
 import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { FLOOR_LEVEL, VERSIONS } from '../../proto/versions.js';
+import { senderProblem } from '../../railway/config/services-section.js';
 import { readYamlFile } from '../../text/yaml-source.js';
 
 interface UpgradeFacts extends Examination {
@@ -23,6 +24,12 @@ const CHECKS: Partial<Record<BreakId, Check>> = {
   floor: ({ view }) => {
     const level = clusterLevel(view.nodes) ?? FLOOR_LEVEL;
     return level < FLOOR_LEVEL ? `it is at level ${level}` : undefined;
+  },
+  'mail-sender': ({ path }) => {
+    const from = field(field(field(path && readYamlFile(path, { merge: true }), 'services'), 'mail'), 'from');
+    return typeof from === 'string' && senderProblem(from) !== undefined
+      ? `${path} has the sender ${from}, with which every e-mail fails`
+      : undefined;
   },
   'former-names': ({ path }) => {
     const settings = path && readYamlFile(path, { merge: true });

@@ -41,6 +41,18 @@ export const BREAKS = {
     gain: 'Each setting has one name.',
     step: 'Before the upgrade, write `sales: notify`, `limits.concurrentCheckpoints` and `limits.responseCache`, which 0.10 reads too.',
   },
+  'mail-sender': {
+    title:
+      'A sender of e-mails that is no valid address, such as `Tickets @ Railway <tickets@example.com>`, is refused at the start.',
+    gain: 'In 0.10, every e-mail from such a sender failed.',
+    step: 'Before the upgrade, put the name in `services.mail.from` or `--mail-from` in double quotes, and the address in none.',
+  },
+  'misread-files': {
+    title:
+      'A fare table is refused if a cell that may affect a price has a spreadsheet error or an uncalculated formula, and so is a file with bytes that its code page does not define. A merged cell applies to its whole range, and a comment needs a space after its `#`.',
+    gain: 'No price comes from a cell that its author sees differently.',
+    step: 'Before the upgrade, run `railkv fares show` and `railkv timetable import --dry-run` of 0.11. Correct what they refuse, and compare the fares of a workbook with those that 0.10 shows.',
+  },
   'settle-expiry': {
     title: 'The option `notAfterMs` of `settle` and the type `SettleOptions` are gone.',
     gain: 'A request id alone settles a command, because a cluster keeps the result of your own id for 24 hours.',
@@ -132,6 +144,24 @@ export const BREAKS = {
       '`timetable follow --realtime` suspends every cancelled train, also without `--amend` and above the limit of 5 %. From level 33, it stops the sale at a skipped stop, and drops the stop without `--amend` if no order ends.',
     gain: 'No ticket is sold for a train or a stop that the railway reports as cancelled.',
     step: 'Check that your feed cancels only trains that do not run, because their buyers are notified. `railkv run resume` overrules it.',
+  },
+  'unknown-fare-names': {
+    title:
+      'A journey has no fare while a row that may mean it has a class that no train of its line has, a misspelt line in a table of positions, or an unknown id in GTFS-Fares v2.',
+    gain: "A typing error does not charge the fare by distance or a feed's default fare.",
+    step: 'Before the upgrade, run `railkv fares check` of 0.11, and correct or remove the rows that it lists.',
+  },
+  'sample-reductions': {
+    title:
+      "`railkv start` and `services --sandbox` offer the sample's child and student fares only with sample or trial fares.",
+    gain: 'No ticket is sold at a reduction that the railway does not have.',
+    step: 'To keep them with your own fares, copy `examples/sample-rules.yaml` and name it in `services.rules`.',
+  },
+  'dash-values': {
+    title:
+      'In `kv cas` and `lock --value`, the value `-` reads standard input, as in `kv put`. In `cert token` and `export orders`, `--out -` is standard output.',
+    gain: 'A piped value is not replaced by a dash.',
+    step: 'To give the dash itself as a value, pipe it in with `printf %s -`.',
   },
   'unknown-names': {
     title:

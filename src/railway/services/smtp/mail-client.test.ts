@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { testEnv } from '../../../edge/grpc/testing.js';
+import { senderProblem } from '../../config/services-section.js';
 import { readTemplates } from '../main/template-files.js';
 import { Delivery } from '../notifications/delivery.js';
 import { MailChannel } from '../notifications/mail-channel.js';
@@ -243,4 +244,19 @@ describe('a burst of e-mails', () => {
     await allDelivered();
     expect([mails.length, channel.faults()]).toEqual([4, []]);
   });
+});
+
+it.each([
+  ['tickets@railway.example', true],
+  ['Tickets <tickets@railway.example>', true],
+  ['Railway, Tickets <tickets@railway.example>', true],
+  ['"Tickets @ Railway" <tickets@railway.example>', true],
+  ['Tickets @ Railway <tickets@railway.example>', false],
+  ['help@railway.example <tickets@railway.example>', false],
+  ['"tickets@railway.example"', false],
+  ['Tickets', false],
+])('the settings accept the sender %s only if it can send', async (from, isUsable) => {
+  const client = (await mailServer()).clientWith({ from });
+  const failure = await client.send({ id: 'm1', to: 'ann@example.com', subject: 'Ticket', text: 'Seat 1A' });
+  expect([senderProblem(from) === undefined, failure === undefined]).toEqual([isUsable, isUsable]);
 });
