@@ -1,6 +1,7 @@
 import iconv from 'iconv-lite';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { checkedEncoding, decodeText, EncodingError, encodingNamed } from './encoding.js';
+import { workbookFiles, zipOf } from './testing/archives.js';
 
 const rows = (...names: string[]): string => names.map((name, at) => `${at},${name}\n`).join('');
 const GERMAN = rows('Bonn', 'Köln Hbf', 'Düsseldorf Hbf', 'Gießen');
@@ -54,6 +55,10 @@ describe('a text', () => {
       expect(refusal(bytes, named)).toContain(`2: the text is not valid ${named}`);
     },
   );
+
+  it('that is a workbook is refused as one', () => {
+    expect(refusal(zipOf(workbookFiles('')))).toContain('the file is a workbook');
+  });
 
   it.each(['utf-16le', 'utf-16be'])('in %s without a mark is read only if that is named', (encoding) => {
     for (const text of [rows('Bonn'), CHINESE]) {

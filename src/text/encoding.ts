@@ -81,6 +81,9 @@ const MARKS = [
   ['\xfe\xff', 'utf-16be'],
 ] as const;
 
+/** The first bytes of a zip archive, such as .xlsx and .ods, and of a compound file, such as .xls. */
+const WORKBOOK_STARTS = ['PK\x03\x04', '\xd0\xcf\x11\xe0\xa1\xb1'];
+
 export interface Decoder {
   write(chunk: Buffer): string;
   end(): string | undefined;
@@ -149,6 +152,11 @@ class EncodingCheck {
 
   constructor(firstChunk: Buffer, { path, encoding }: TextOrigin) {
     const start = firstChunk.toString('latin1', 0, 4_096);
+    if (WORKBOOK_STARTS.some((mark) => start.startsWith(mark)))
+      throw new EncodingError(
+        1,
+        'the file is a workbook, an office document or a zip archive, but only plain text is read here: save it as text ("CSV UTF-8" in a spreadsheet)',
+      );
     const named = encodingOfPath(path) ?? encoding;
     this.#path = path;
     this.#marked = MARKS.find(([mark]) => start.startsWith(mark))?.[1];

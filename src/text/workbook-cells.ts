@@ -165,7 +165,7 @@ function rangeOf(reference: string): CellRange {
 /** Returns the index of the column in an address such as AB12, or -1. */
 function columnOf(address: string): number {
   let column = 0;
-  for (const letter of /^[A-Z]{1,3}(?=\d)/.exec(address)?.[0] ?? '')
+  for (const letter of /^[A-Z]{1,3}(?=\d)/.exec(address.toUpperCase())?.[0] ?? '')
     column = 26 * column + letter.charCodeAt(0) - 64;
   return column - 1;
 }

@@ -108,6 +108,7 @@ describe('a workbook', () => {
   it.each<[string, ArchivedFiles]>([
     ['parts outside xl/', replacing('xl/', '')],
     ['another name for its main part', replacing('workbook.xml', 'workbook2.xml')],
+    ['addresses in lower case', replacing('<c ', '<c r="a1" ')],
     ['a sheet without content', replacing('</sheets>', '<sheet name="Module1" r:id=""/></sheets>')],
     [
       'a long list of cells',
