@@ -147,7 +147,7 @@ export const BREAKS = {
   },
   'unknown-fare-names': {
     title:
-      'A journey has no fare while a row that may mean it has a class that no train of its line has, a misspelt line in a table of positions, or an unknown id in GTFS-Fares v2.',
+      'A journey has no fare while a row that may mean it has a class that no train of its line has, a misspelt line in a table of positions, or an unknown id in GTFS-Fares v2. Neither has a journey by distance between two stations at kilometre 0.',
     gain: "A typing error does not charge the fare by distance or a feed's default fare.",
     step: 'Before the upgrade, run `railkv fares check` of 0.11, and correct or remove the rows that it lists.',
   },

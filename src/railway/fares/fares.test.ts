@@ -111,6 +111,10 @@ describe('a fare by distance', () => {
     expect([price(fares, 'ASH', 'MUE'), price(fares, 'ASH', 'MUN')]).toEqual([4_600, 9_200]);
   });
 
+  it('is refused between two stations at kilometre 0', async () => {
+    expect(price(await faresOf(distances(',ASH,0', ',MUE,0')), 'ASH', 'MUE')).toBe('conflict');
+  });
+
   it('is refused if a station has two positions under two names', async () => {
     expect(price(await faresOf(distances(',ASH,0', ',Ashby,9', ',MUE,50')), 'ASH', 'MUE')).toBe('conflict');
   });

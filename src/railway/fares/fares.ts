@@ -193,6 +193,11 @@ export class Fares {
       return conflict(
         `${begins.at} gives one position for two stations called ${begins.station}: use their codes`,
       );
+    // A spreadsheet that opens and saves a library's workbook without calculating it turns every sum of distances into 0.
+    if (begins.km === 0 && finishes.km === 0 && from.station !== to.station)
+      return conflict(
+        `${begins.at} and ${finishes.at} both give kilometre 0: correct one, or recalculate the workbook if it has formulas`,
+      );
     return { kind: 'fare', amount: byRate(rate, Math.abs(finishes.km - begins.km)) };
   }
 

@@ -83,7 +83,7 @@ export class Pricing {
     for (const use of index.classes.lackedBy(run.line, classes)) {
       if (isKnown(use, this.#classes)) continue;
       // A line may have been read before its first run was published.
-      if (!this.#classes.get(run.line)?.size) return run.line;
+      if (classes.length > 0 && !this.#classes.get(run.line)?.size) return run.line;
       for (const line of use.lines) if (!this.#classes.has(line)) return line;
     }
     return undefined;
