@@ -192,6 +192,8 @@ describe('railkv cert', () => {
   it('prints a token, or writes it where only its owner reads it', async () => {
     const printed = await run('token', 'bob', '--role', 'seller', '--dir', dir);
     expect(printed.stdout.trim().split('.')).toHaveLength(3);
+    const dashed = await run('token', 'bob', '--role', 'seller', '--dir', dir, '--out', '-');
+    expect(dashed.stdout).toMatch(/^[\w-]+\.[\w-]+\.[\w-]+\n$/);
     const json = await run('token', 'bob', '--role', 'seller', '--dir', dir, '-o', 'json');
     expect(JSON.parse(json.stdout).token.split('.')).toHaveLength(printed.stdout.split('.').length);
     await run('token', 'bob', '--role', 'seller', '--for', '1h', '--dir', dir, '--out', at('bob.token'));

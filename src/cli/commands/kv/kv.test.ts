@@ -93,6 +93,18 @@ describe('kv', () => {
     expect(requests).toEqual(['old to piped', 'piped to new']);
   });
 
+  it("reads a lock's value from standard input", async () => {
+    const terminal = new FakeTerminal();
+    terminal.input = 'piped';
+    let value: unknown;
+    const lock = (_key: string, options?: { value?: unknown }) => {
+      value = options?.value;
+      return Promise.reject(new RailkvError('LOCK_HELD', 'the lock is held'));
+    };
+    await runWith(['lock', 'a', '--value', '-', '--', 'true'], { kv: { lock } }, terminal);
+    expect(String(value)).toBe('piped');
+  });
+
   it('takes the values of an export in a transaction', async () => {
     const txn = vi.fn(() => Promise.resolve({ succeeded: true, revision: 7, results: [], position }));
     const run = (value: unknown) =>
