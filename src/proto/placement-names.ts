@@ -13,6 +13,7 @@ const SALES_MODE_NUMBERS = { open: 1, notify: 2, paid: 3 } as const;
  * are notified. `paid`: as `notify`, and buyers must buy through the order service.
  */
 export type SalesMode = keyof typeof SALES_MODE_NUMBERS;
+/** The modes, from the most permissive to the strictest. */
 export const SALES_MODES = Object.keys(SALES_MODE_NUMBERS) as readonly SalesMode[];
 
 export const salesToWire = (mode: SalesMode): number => SALES_MODE_NUMBERS[mode];

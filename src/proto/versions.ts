@@ -108,9 +108,10 @@ export const ENTRY_FORMAT_MAX = 24;
  * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
  *   The settings can list the trusted agencies. A line stores the date until which it serves each station.
  * - 17: a waiting room can replace another that has the same id.
- * - 18: the format of level 33. It applies every command as 17 does.
+ * - 18: the format of level 33. The settings record that the sales mode `open` was chosen, and a line can be declared free.
  */
 export const LOWERING_PLACEMENT_FORMAT = 15;
+export const LEVEL_33_PLACEMENT_FORMAT = 18;
 export const PLACEMENT_FORMAT = 18;
 
 /** Returns which rules hold in a format, given the first format of each rule. */
@@ -234,6 +235,8 @@ export const LEVEL_OF = {
   undoneRequestsStay: 30,
   /** A run records what its source last said. */
   sources: 33,
+  /** One line's fares end the free sale on all lines, and a notification service ends the sales mode `open` unless it was chosen. */
+  safeSales: 33,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

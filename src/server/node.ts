@@ -15,7 +15,6 @@ import { sleep } from '../env/sleep.js';
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
 import { KEYS } from '../proto/services.js';
-import { LEVEL_HOLD_KEY } from '../rules/cluster/level-hold.js';
 import { nodeFromWire, placementGroup } from '../shard/descriptor.js';
 import type { Disk } from '../store/engine.js';
 import type { StoreLimits } from '../store/limits.js';
@@ -155,7 +154,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
       store,
       transport,
       upkeep,
-      readHold: (deadlineMs) => this.#isLevelHeld(deadlineMs),
+      hasKey: (key, deadlineMs) => this.#hasKey(key, deadlineMs),
       memory: memory ?? { tookPayments: false, known() {}, removed: (why) => endProcess(env, why) },
     });
     this.#core = core;
@@ -173,10 +172,9 @@ export class RailNode implements NodeRef<keyof NodeCore> {
     env.log.info({ incarnation: store.incarnation, groups: core.host.size }, 'node started');
   }
 
-  /** Reads the hold with a typed call, because the group of its key may have no replica on this node. */
-  async #isLevelHeld(deadlineMs: number): Promise<boolean> {
-    const request = { key: LEVEL_HOLD_KEY };
-    const response = await this.services.typed.call(KEYS.get.path, THIS_NODE, '', request, deadlineMs);
+  /** Reads with a typed call, because the group of the key may have no replica on this node. */
+  async #hasKey(key: string, deadlineMs: number): Promise<boolean> {
+    const response = await this.services.typed.call(KEYS.get.path, THIS_NODE, '', { key }, deadlineMs);
     return (response as pb.GetKeyResponse.$Properties).found === true;
   }
 

@@ -200,8 +200,15 @@ export function reconcile(
   const updated = recoveries === view.recoveries ? undefined : recoveriesToWire(recoveries);
   const command = updated && { noteRecoveries: { recoveries: updated } };
   if (epoch <= reconciledEpoch) return { command, waitsFor: '' };
+  const isNoted = view.recoveries.some((each) => each.epoch >= epoch);
+  // The survivor may have missed the end of a free line.
+  if (view.fares.free.size > 0 && !isNoted)
+    return {
+      command: { recordFares: { notFree: [...view.fares.free] } },
+      waitsFor: 'waiting for the list of free lines to be emptied',
+    };
   // The survivor may have missed the removal of an agency. The list is emptied only until the recovery is noted, so a new one stays.
-  if (view.trustedAgencies?.length && !view.recoveries.some((each) => each.epoch >= epoch))
+  if (view.trustedAgencies?.length && !isNoted)
     return {
       command: { setSettings: { settings: { trustedAgencies: { names: [] } } } },
       waitsFor: 'waiting for the list of trusted agencies to be emptied',

@@ -62,7 +62,9 @@ export function checkJoinLevel(clusterLevel: number, wire: pb.NodeDescriptor): P
 }
 
 /** The commands and fields of group 0 that need the newest level. */
-const NEW_FEATURES: readonly NewFeature<pb.PlacementCommand.$Properties>[] = [];
+const NEW_FEATURES: readonly NewFeature<pb.PlacementCommand.$Properties>[] = [
+  ['declaring a line free', ({ recordFares }) => Boolean(recordFares?.free?.length)],
+];
 
 /** Returns a refusal if a node of the previous release, which the level still admits, could not apply the command. */
 export function refusedAt(

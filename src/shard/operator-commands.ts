@@ -23,7 +23,7 @@ import type { EntryEnvelope } from './node-commands.js';
 import { arrivals, nodesOf, type PlacedOperator, type Plan } from './operator.js';
 import type { EndedOperator, PlacementAnswer } from './placement-answer.js';
 import { GROUPS_MAX, isText, type PlacementRefusal, refuse } from './placement-check.js';
-import { changedSettings } from './placement-settings.js';
+import { changedSettings, hasChosenMode } from './placement-settings.js';
 import type { PlacementState } from './placement-state.js';
 import { checkSalesMode } from './room-commands.js';
 
@@ -34,7 +34,7 @@ export const TEXT_BYTES_MAX = 1_024;
 export function setSettings(
   state: PlacementState,
   asked: pb.SetSettingsRequest,
-  envelope: EntryEnvelope,
+  envelope: EntryEnvelope & { readonly format: number },
 ): PlacementAnswer {
   const settings = changedSettings(state.settings, asked.settings ?? new pb.PlacementSettings(), envelope);
   if ('kind' in settings) return settings;
@@ -46,6 +46,18 @@ export function setSettings(
     state.touch();
   return { kind: 'settings', settings };
 }
+
+/** Sets the sales mode unless one has been chosen, so that it cannot overrule an operator's concurrent choice. */
+export const defaultSalesMode = (
+  state: PlacementState,
+  sales: pb.SalesMode,
+  entry: pb.PlacementEntry,
+): PlacementAnswer =>
+  setSettings(
+    state,
+    hasChosenMode(state.settings) ? {} : { settings: new pb.PlacementSettings({ sales }) },
+    entry,
+  );
 
 export function startOperators(
   state: PlacementState,

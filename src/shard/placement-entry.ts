@@ -11,6 +11,10 @@ const FIRST_FORMAT_OF = {
   allowsLowering: versions.LOWERING_PLACEMENT_FORMAT,
   /** A recovery of group 0 ends that permission, because the lost entries may have contained a raise. */
   recoveryForbidsLowering: versions.LOWERING_PLACEMENT_FORMAT,
+  /** The settings record that the sales mode `open` was chosen. */
+  recordsOpenMode: versions.LEVEL_33_PLACEMENT_FORMAT,
+  /** A line can be declared free. */
+  hasFreeLines: versions.LEVEL_33_PLACEMENT_FORMAT,
 };
 
 export const rulesOf = versions.byFormat(versions.PLACEMENT_FORMAT, (format) =>

@@ -31,7 +31,7 @@ import {
   wantedOf,
   withIntent,
 } from './descriptor.js';
-import { changedFareRecord, faresOfLine } from './fare-record.js';
+import { changedFareRecord, faresOfLine, lacksFares } from './fare-record.js';
 import { afterReport } from './group-report.js';
 import { firstIntent, type GroupRequest } from './intent.js';
 import {
@@ -53,7 +53,13 @@ import {
   setNodeLabels,
   setNodeState,
 } from './node-commands.js';
-import { endOperators, setSettings, startOperators, updateOperators } from './operator-commands.js';
+import {
+  defaultSalesMode,
+  endOperators,
+  setSettings,
+  startOperators,
+  updateOperators,
+} from './operator-commands.js';
 import type { OperatorRegistry } from './operator-registry.js';
 import { Loads, newRanges, placeGroup } from './place-group.js';
 import type { PlacementAnswer } from './placement-answer.js';
@@ -67,7 +73,7 @@ import {
   STATIONS_PER_QUERY_MAX,
 } from './placement-check.js';
 import { decodePlacementEntry, encodePlacementEntry, rulesOf } from './placement-entry.js';
-import type { PlacementSettings } from './placement-settings.js';
+import { chosenMode, type PlacementSettings } from './placement-settings.js';
 import { PlacementState } from './placement-state.js';
 import type { PlacementView } from './placement-view.js';
 import { redraw } from './redraw.js';
@@ -122,7 +128,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   #applyCommand(command: pb.PlacementCommand, entry: pb.PlacementEntry): PlacementAnswer {
     const state = this.#state;
     noteRecoveryEpoch(state, entry);
-    if (command.bootstrap != null) return this.#bootstrap(command.bootstrap, entry.timeMs);
+    if (command.bootstrap != null) return this.#bootstrap(command.bootstrap, entry);
     if (command.registerLines != null) return this.#registerLines(command.registerLines, entry);
     if (command.reportGroups != null) return this.#reportGroups(command.reportGroups, entry);
     if (command.joinNode != null) return joinNode(state, command.joinNode, entry);
@@ -136,7 +142,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.endOperators != null) return endOperators(state, command.endOperators, entry);
     if (command.raiseLevel != null) return raiseLevel(state, command.raiseLevel);
     if (command.noteRecoveries != null) return noteRecoveries(state, command.noteRecoveries, entry);
-    if (command.recordFares != null) return this.#recordFares(command.recordFares);
+    if (command.recordFares != null) return this.#recordFares(command.recordFares, entry);
+    if (command.defaultSalesMode && rulesOf(entry.format).recordsOpenMode)
+      return defaultSalesMode(state, command.defaultSalesMode, entry);
     if (command.liftSalesStop != null) return this.#liftSalesStop();
     if (command.setLeaderZone != null) return setLeaderZone(state, command.setLeaderZone);
     if (command.changeGroup != null) return changeGroup(state, command.changeGroup, entry);
@@ -255,7 +263,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
 
   // --- commands ---
 
-  #bootstrap(asked: pb.BootstrapCluster, timeMs: number): PlacementAnswer {
+  #bootstrap(asked: pb.BootstrapCluster, { timeMs, format }: pb.PlacementEntry): PlacementAnswer {
     const { head } = this.#state;
     const clusterId = asked.clusterId;
     if (this.#state.bootstrapped) {
@@ -279,8 +287,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const never = { recoveries: [], reconciledEpoch: 0 };
     this.#state.setHead({ clusterId, revision, ...defaults, nextGroup, level, ...never });
     const trusted = trustedAgenciesFromWire(asked.trustedAgencies);
-    if (asked.sales || trusted)
-      this.#state.setSettings({ ...this.settings, sales: salesFromWire(asked.sales), ...trusted });
+    const mode = asked.sales ? chosenMode(salesFromWire(asked.sales), format) : undefined;
+    if (mode || trusted) this.#state.setSettings({ ...this.settings, ...mode, ...trusted });
     return { kind: 'bootstrapped', clusterId, revision };
   }
 
@@ -323,11 +331,20 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return { kind: 'registered', response: { lines, revision: this.revision, created } };
   }
 
-  #recordFares(asked: pb.RecordFaresRequest): PlacementAnswer {
+  #recordFares(asked: pb.RecordFaresRequest, { format }: pb.PlacementEntry): PlacementAnswer {
     const { bootstrapped, fares, catalogue } = this.#state;
     if (!bootstrapped)
       return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
-    this.#state.setFares(changedFareRecord(fares, asked, (line) => catalogue.line(line) !== undefined));
+    const { report = null, forget, free, notFree } = asked;
+    const change = { report, forget, ...(rulesOf(format).hasFreeLines && { free, notFree }) };
+    const after = changedFareRecord(fares, change, (line) => catalogue.line(line) !== undefined);
+    const priced = change.free?.find((line) => after.withFares.has(line));
+    if (priced !== undefined)
+      return refuse(
+        'INVALID_REQUEST',
+        `line ${priced} has fares, so it cannot be free: remove them from the fare files, and then run railkv sales --forget-fares ${priced} --free ${priced}`,
+      );
+    this.#state.setFares(after);
     return { kind: 'noted', revision: this.revision };
   }
 
@@ -429,7 +446,12 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (group === undefined) fail(`line ${line} is in the catalogue but no group covers it`);
     const name = this.#state.catalogue.line(line)?.name ?? line;
     const fares = faresOfLine(this.#state.fares, line);
-    return { line, name, group: group.group, ...(fares && { fares }) };
+    return {
+      ...{ line, name, group: group.group },
+      ...(fares && { fares }),
+      ...(this.#state.fares.free.has(line) && { free: true }),
+      ...(lacksFares(this.view, line) && { lacksFares: true }),
+    };
   }
 }
 

@@ -12,6 +12,7 @@ import {
   trustedAgenciesToWire,
 } from '../rules/orders/sellers.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
+import { rulesOf } from './placement-entry.js';
 
 export interface Maintenance {
   readonly on: boolean;
@@ -45,6 +46,8 @@ export interface PlacementSettings {
   /** Two nodes are not rebalanced if their numbers of replicas or leaders differ by at most this percentage, or by at most one. */
   readonly balancePercent: number;
   readonly sales: SalesMode;
+  /** Present once an operator or a cluster file has chosen the sales mode `open`. Otherwise a notification service ends that mode. */
+  readonly isOpenChosen?: true;
   /** Present only while a continuous backup is expected, so that the row is otherwise identical to that of older versions. */
   readonly backup?: { readonly expected: true };
   /** The agencies that may sell without a payment. A cluster without this list trusts none. */
@@ -70,7 +73,7 @@ export const DEFAULT_SETTINGS: PlacementSettings = {
 
 type NumericSetting = Exclude<
   keyof PlacementSettings,
-  'maintenance' | 'sales' | 'backup' | 'trustedAgencies'
+  'maintenance' | 'sales' | 'isOpenChosen' | 'backup' | 'trustedAgencies'
 >;
 
 /** The minimum and maximum of each numeric setting. */
@@ -100,11 +103,23 @@ const NUMERIC_SETTINGS: readonly NumericSetting[] = [
 ];
 const REASON_LENGTH_MAX = 512;
 
+/** Returns the settings of a sales mode that an entry of this format chooses. */
+export const chosenMode = (
+  sales: SalesMode,
+  format: number,
+): Pick<PlacementSettings, 'sales' | 'isOpenChosen'> => ({
+  sales,
+  ...(sales === 'open' && rulesOf(format).recordsOpenMode && { isOpenChosen: true }),
+});
+
+export const hasChosenMode = ({ sales, isOpenChosen }: PlacementSettings): boolean =>
+  sales !== 'open' || isOpenChosen === true;
+
 /** Validates and applies a change of the settings. A field that is absent or 0 in `asked` keeps its value. */
 export function changedSettings(
   held: PlacementSettings,
   asked: pb.PlacementSettings,
-  by: { readonly timeMs: number; readonly caller: string },
+  by: { readonly timeMs: number; readonly caller: string; readonly format: number },
 ): PlacementSettings | PlacementRefusal {
   let after = held;
   for (const name of NUMERIC_SETTINGS) {
@@ -125,7 +140,9 @@ export function changedSettings(
     const mode = salesFromWire(sales);
     if (salesToWire(mode) !== sales)
       return refuse('INVALID_REQUEST', `sales mode ${sales} is not one of ${SALES_MODES.join(', ')}`);
-    if (mode !== after.sales) after = { ...after, sales: mode };
+    const { isOpenChosen, ...rest } = after;
+    const chosen = chosenMode(mode, by.format);
+    if (mode !== after.sales || chosen.isOpenChosen !== isOpenChosen) after = { ...rest, ...chosen };
   }
   const { backup, ...withoutBackup } = after;
   if (asked.backup != null && (asked.backup.expected === true) !== (backup !== undefined))
@@ -153,7 +170,7 @@ export function changedSettings(
 }
 
 export function settingsToWire(settings: PlacementSettings): pb.PlacementSettings {
-  const { trustedAgencies, maintenance, sales, ...rest } = settings;
+  const { trustedAgencies, maintenance, sales, isOpenChosen, ...rest } = settings;
   return {
     ...rest,
     maintenance: { ...maintenance },
@@ -163,12 +180,12 @@ export function settingsToWire(settings: PlacementSettings): pb.PlacementSetting
 }
 
 /**
- * Returns the settings as they are stored. The sales mode `open` is stored as 0, so that the row is identical to the one that an
- * older railkv version without sales modes writes.
+ * Returns the settings as they are stored. The sales mode `open` is stored as 0 unless it was chosen, so that the row is identical to
+ * the one that an older railkv version writes.
  */
 export function settingsToRow(settings: PlacementSettings): pb.PlacementSettings.$Properties {
   const wire = settingsToWire(settings);
-  return settings.sales === 'open' ? { ...wire, sales: 0 } : wire;
+  return hasChosenMode(settings) ? wire : { ...wire, sales: 0 };
 }
 
 /** Decodes the stored settings. A setting that is missing, because an older version wrote the row, gets its default. */
@@ -184,6 +201,7 @@ export function settingsFromWire(wire: pb.PlacementSettings): PlacementSettings 
     ...DEFAULT_SETTINGS,
     maintenance,
     sales: salesFromWire(wire.sales),
+    ...(wire.sales === salesToWire('open') && { isOpenChosen: true }),
     ...trustedAgenciesFromWire(wire.trustedAgencies),
   };
   for (const name of NUMERIC_SETTINGS) {

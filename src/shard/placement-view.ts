@@ -25,7 +25,13 @@ import {
   type PlacedNode,
   routeToWire,
 } from './descriptor.js';
-import { type FareRecord, fareRecordFromWire, fareRecordToWire, NO_FARES } from './fare-record.js';
+import {
+  type FareRecord,
+  fareRecordFromWire,
+  fareRecordToWire,
+  hasAnyFares,
+  NO_FARES,
+} from './fare-record.js';
 import { type Recovery, recoveriesFromWire, recoveriesToWire } from './recoveries.js';
 import { inKeyOrder, pageOf } from './route-pages.js';
 
@@ -189,8 +195,7 @@ export class PlacementView {
 
   /** Whether buyers pay for some tickets, because the sales mode is `paid` or a line has fares. */
   get takesPayments(): boolean {
-    const { withFares, othersAssumed } = this.fares;
-    return this.sales === 'paid' || withFares.size > 0 || othersAssumed;
+    return this.sales === 'paid' || hasAnyFares(this.fares);
   }
 
   /** Whether the sales mode is `paid`, or is not known yet. */

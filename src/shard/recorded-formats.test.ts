@@ -31,7 +31,7 @@ const RECORDED = [
   '3cd742c0ebf398f4', // 15
   '01dc4089b2b9b6d1', // 16
   '3f12aece203fc7a8', // 17
-  'ca3e7681f9a12575', // 18
+  'd21bd94362f42aa6', // 18
 ];
 
 /** 80 samples of `anyCommand`, as it was when they were recorded. */

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient } from '../../src/client/index.js';
 import { temporaryFolder } from '../../src/env/testing/temporary-folder.js';
 import { type Saved, saveSnapshot } from '../../src/ops/backup/save.js';
+import type { SalesMode } from '../../src/proto/placement-names.js';
 import { Cluster } from '../sim/cluster.js';
 import { JOB, restoreFolder } from '../sim/recover.js';
 import { NodeClock } from '../sim/virtual-clock.js';
@@ -26,11 +27,13 @@ export async function restoreFiles(
   directory: string,
   nodes = 1,
   withoutPlacement = 0,
+  sales?: SalesMode,
 ): Promise<Cluster> {
   const next = new Cluster({
     seed: 4,
     nodes,
     withoutPlacement,
+    ...(sales && { sales }),
     ...(nodes === 1 && { replicas: 1, ackQuorum: 1 }),
   });
   await next.run(former.time.nowMs);

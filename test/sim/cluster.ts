@@ -111,7 +111,7 @@ export class Cluster {
           nodes: addresses,
           defaultReplicas: options.replicas ?? Math.min(3, count),
           defaultAckQuorum: options.ackQuorum ?? 2,
-          sales: options.sales ?? 'open',
+          sales: options.sales,
           limits: { ...HOST_LIMITS, ...options.limits },
         }),
     );

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { NodeStatus, ServiceStatus } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { VERSIONS } from '../../proto/versions.js';
 import { runWith } from '../testing/fakes.js';
 import { sampleCluster } from '../testing/samples.js';
 
@@ -7,7 +9,11 @@ function apis(over: Partial<typeof sampleCluster> = {}) {
   const set: unknown[] = [];
   return {
     set,
-    cluster: { describe: () => Promise.resolve({ ...sampleCluster, ...over }) },
+    cluster: {
+      describe: () => Promise.resolve({ ...sampleCluster, ...over }),
+      nodeStatus: async () => ({ clusterLevel: VERSIONS.level }) as NodeStatus,
+      serviceStatus: async () => ({ services: ['orders', 'notifications'] }) as unknown as ServiceStatus,
+    },
     operations: {
       setSettings: (settings: object) => {
         set.push(settings);
@@ -21,7 +27,7 @@ describe('railkv sales', () => {
   it('shows the mode and the connected services', async () => {
     const { set, ...cluster } = apis({ sales: 'paid', services: ['orders.example:7300'] });
     const { stdout } = await runWith(['sales'], cluster);
-    expect(stdout).toContain('sales mode is paid: buyers must order through the order service');
+    expect(stdout).toContain('sales mode is paid: every order gets notifications, and buyers get no ticket');
     expect(stdout).toContain('orders.example:7300');
     expect(set).toEqual([]);
   });
@@ -44,13 +50,16 @@ describe('railkv sales', () => {
     const ran = await runWith(['sales', '--forget-fares', 'a', '-o', 'json'], { cluster, tickets });
     expect(JSON.parse(ran.stdout)).toMatchObject({ linesWithFares: ['b'] });
     expect((await runWith(['sales', '--forget-fares', 'c'], { cluster, tickets })).code).toBe(EXIT.refused);
-    expect(sent).toEqual([{ forget: ['a'] }]);
+    expect(sent).toEqual([{ forget: ['a'], free: [], notFree: [] }]);
   });
 
   function trusting() {
     const { cluster } = apis();
     const lists: (readonly string[])[] = [];
-    const operations = { trustAgencies: async (names: readonly string[]) => void lists.push(names) };
+    const operations = {
+      setSettings: async () => ({}),
+      trustAgencies: async (names: readonly string[]) => void lists.push(names),
+    };
     return { lists, client: { cluster, operations } };
   }
 
@@ -81,7 +90,7 @@ describe('railkv sales', () => {
     expect((await runWith(['sales', '--trusted-agencies', 'north'], client)).stderr).not.toContain('warning');
   });
 
-  it('sets the mode once, and suggests starting an order service', async () => {
+  it('sets the mode, and suggests starting an order service', async () => {
     const { set, ...cluster } = apis();
     const ran = await runWith(['sales', 'paid', '-o', 'json'], cluster);
     expect(JSON.parse(ran.stdout)).toEqual({
@@ -90,11 +99,11 @@ describe('railkv sales', () => {
       trustedAgencies: null,
       services: [],
       linesWithFares: [],
+      freeLines: [],
+      linesLackingFares: [],
     });
     expect(set).toEqual([{ sales: 3 }]);
-    const again = await runWith(['sales', 'open'], cluster);
-    expect(again.stdout).toContain('nothing to do');
-    expect(set).toHaveLength(1);
+    expect((await runWith(['sales', 'paid'], apis({ sales: 'paid' }))).stdout).toContain('nothing to do');
     expect((await runWith(['sales', 'free'], cluster)).code).toBe(EXIT.usage);
   });
 });

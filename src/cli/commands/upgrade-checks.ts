@@ -5,10 +5,12 @@ import { describe } from '../../env/describe.js';
 import { field } from '../../env/json.js';
 import { clusterLevel } from '../../health/cluster-view.js';
 import type { Examination } from '../../health/doctor/examination.js';
+import { isMissing } from '../../health/processes/services.js';
 import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { FLOOR_LEVEL, VERSIONS } from '../../proto/versions.js';
 import { senderProblem } from '../../railway/config/services-section.js';
+import { plural } from '../../text/format.js';
 import { readYamlFile } from '../../text/yaml-source.js';
 
 interface UpgradeFacts extends Examination {
@@ -38,6 +40,17 @@ const CHECKS: Partial<Record<BreakId, Check>> = {
       .map((key) => `limits.${key}`);
     if (field(field(settings, 'cluster'), 'sales') === 'told') found.push('sales: told');
     return found.length > 0 ? `${path} has ${found.join(' and ')}` : undefined;
+  },
+  'free-lines': ({ view: { cluster, lines = [] } }) => {
+    const free = lines.filter(({ fares, withdrawn }) => fares === undefined && !withdrawn);
+    if (cluster.sales === 'paid' || free[0] === undefined || lines.every(({ fares }) => fares === undefined))
+      return undefined;
+    return `it has fares, but none for ${plural(free.length, 'line')}, such as ${free[0].line}`;
+  },
+  'default-notify': ({ view: { cluster, services }, path, isOpenChosen }) => {
+    if (cluster.sales !== 'open' || isOpenChosen || isMissing(services, 'notifications')) return undefined;
+    const stated = field(field(path && readYamlFile(path, { merge: true }), 'cluster'), 'sales');
+    return stated === 'open' ? undefined : 'it has the sales mode open and a notification service';
   },
 };
 

@@ -40,7 +40,7 @@ export interface Cluster {
   readonly answeredBy: string;
   /**
    * The sales mode, which applies to tickets without a price. `open`: their buyers are not notified. `notify`: they are.
-   * `paid`: as `notify`, and buyers must use the order service even on a line without fares.
+   * `paid`: as `notify`, and buyers get no ticket without a price even if no line has fares.
    */
   readonly sales: SalesMode;
   /** The agencies that may sell without a payment where tickets have a price. It is absent if no list was ever set, which trusts none. */

@@ -318,6 +318,8 @@ export function lineFrom(line: pb.Line): Line {
     group: line.group,
     ...(line.stations ? { stations: line.stations } : {}),
     ...(line.withdrawn ? { withdrawn: true } : {}),
+    ...(line.free ? { free: true } : {}),
+    ...(line.lacksFares ? { lacksFares: true } : {}),
   };
   if (!line.fares) return found;
   return { ...found, fares: line.fares === pb.LineFares.LINE_FARES_RECORDED ? 'recorded' : 'assumed' };

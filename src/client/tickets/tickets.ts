@@ -103,10 +103,12 @@ export class Tickets extends TicketSales {
    * @internal
    */
   async recordFares(change: FareRecordChange, options: CallOptions = {}): Promise<void> {
-    const { report, forget = [] } = change;
+    const { report, forget = [], free = [], notFree = [] } = change;
     const deadline = this.context.commandDeadline(options);
     const request = {
       forget: [...forget],
+      free: [...free],
+      notFree: [...notFree],
       ...(report && {
         report: { ...report, withFares: [...report.withFares], withoutFares: [...report.withoutFares] },
       }),

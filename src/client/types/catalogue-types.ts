@@ -54,6 +54,10 @@ export interface Line {
    * order service has checked whether they cover this line, for example because a fare file is invalid.
    */
   readonly fares?: 'recorded' | 'assumed';
+  /** True if an operator has declared the line free, so that buyers get its tickets without a price. */
+  readonly free?: boolean;
+  /** True if buyers get no ticket, because other lines have fares, and this one neither has any nor is free. */
+  readonly lacksFares?: boolean;
   /** The number of stations that are registered for the line. Only `tickets.lines` returns it. */
   readonly stations?: number;
   /** True if `servedUntil` has passed for all the line's stations. Only `tickets.lines` returns it. */
@@ -65,6 +69,10 @@ export interface Line {
  * @internal
  */
 export interface FareRecordChange {
+  /** The ids of lines without fares to declare free. */
+  readonly free?: readonly string[];
+  /** The ids of lines that are no longer free. */
+  readonly notFree?: readonly string[];
   /**
    * Which lines the configured fares cover. It replaces the previous report, but a line already recorded as having fares stays
    * so.

@@ -1,6 +1,7 @@
 /** Collects the input of `railkv doctor`: the view that `status` shows, the placement group's routes, and the lines. */
 import type { RailkvClient, Route } from '../../client/index.js';
-import { viewCluster } from '../cluster-view.js';
+import { OPEN_MODE_KEY } from '../../rules/cluster/open-mode.js';
+import { NODE_TIMEOUT_MS, viewCluster } from '../cluster-view.js';
 import { withUnseen } from '../groups/unseen-groups.js';
 import { askPlacement, ifAvailable, type PlacementStatus } from '../placement.js';
 import { type SalesView, viewSales } from '../sales/sales.js';
@@ -13,7 +14,14 @@ export interface Examination {
   readonly lines: readonly string[];
   /** Absent if the placement driver did not respond. */
   readonly placement?: PlacementStatus | undefined;
+  /** True if an operator has chosen the sales mode `open` below the level that stores that choice. */
+  readonly isOpenChosen?: boolean;
 }
+
+const hasChosenOpen = (
+  { kv }: RailkvClient,
+  { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
+): Promise<boolean> => kv.get(OPEN_MODE_KEY, { timeoutMs }).then(Boolean, () => false);
 
 /** @throws RailkvError if the list of nodes and groups cannot be read. */
 export async function examine(
@@ -33,5 +41,6 @@ export async function examine(
     routes,
     lines: lines.map(({ line }) => line),
     placement: ifAvailable(placement),
+    isOpenChosen: view.cluster.sales === 'open' && (await hasChosenOpen(client, call)),
   };
 }

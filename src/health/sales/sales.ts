@@ -97,7 +97,10 @@ export async function viewSales(
     const finding = await findBlocker(client, {
       lines,
       isReadable: ({ group }) => !leaderless.includes(group),
-      needsFare: (line) => isServed(services, 'orders') && (view.cluster.sales === 'paid' || hasFares(line)),
+      needsFare: (line) =>
+        isServed(services, 'orders') &&
+        !line.free &&
+        (view.cluster.sales === 'paid' || hasFares(line) || line.lacksFares === true),
       nowMs,
       timeoutMs,
     });

@@ -169,6 +169,18 @@ export const BREAKS = {
     gain: 'A misspelt name cannot leave a sale without its queue, or an export without its orders.',
     step: 'Import a new line, for any date, before you name it. A room for all lines can still be created first.',
   },
+  'free-lines': {
+    title:
+      'From level 33, once any line has fares, buyers and unlisted agencies get no ticket without a price on the other lines, in any sales mode.',
+    gain: 'A route that the fare table lacks gives no ticket away.',
+    step: 'As soon as the level has risen, run `railkv sales --free LINE` for each line that is meant to be free, also after `--forget-fares`. On the others, staff pass `--no-price`.',
+  },
+  'default-notify': {
+    title:
+      'From level 33, a notification service turns the sales mode `open` into `notify`, unless the cluster file states `open` or an operator has chosen it with 0.11.',
+    gain: 'A passenger who has paid at a counter learns that the train is cancelled.',
+    step: 'If your backend sends its own messages to the contacts in railkv, run `railkv sales open` of 0.11 before the upgrade, or write `sales: open` into the cluster file.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

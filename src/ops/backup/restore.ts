@@ -43,7 +43,10 @@ export interface RestoreValues {
 }
 
 export interface Restored
-  extends Pick<RestorePlan, 'defaults' | 'weakened' | 'stopsSales' | 'hadPayments' | 'formerAgencies'> {
+  extends Pick<
+    RestorePlan,
+    'defaults' | 'weakened' | 'stopsSales' | 'hadPayments' | 'formerAgencies' | 'formerFreeLines' | 'sales'
+  > {
   readonly config: ClusterFile['config'];
   /** The folder that contains the nodes' directories. */
   readonly data: string;
@@ -183,6 +186,8 @@ export async function restoreSnapshot(
     stopsSales: plan.stopsSales,
     hadPayments: plan.hadPayments,
     formerAgencies: plan.formerAgencies,
+    formerFreeLines: plan.formerFreeLines,
+    sales: plan.sales,
     defaults: plan.defaults,
     weakened: plan.weakened,
     nodes: nodesRestored,

@@ -38,7 +38,6 @@ describe('cluster.yaml', () => {
       name: 'railkv-local',
       replicas: 3,
       ackQuorum: 2,
-      sales: 'open',
     });
     expect(config.nodes.map((node) => node.labels)).toEqual([{ zone: 'a' }, { zone: 'b' }, { zone: 'c' }]);
     expect(config.limits).toEqual(DEFAULT_LIMITS);

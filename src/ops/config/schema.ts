@@ -69,7 +69,7 @@ export const clusterSchema = z.strictObject({
     name: name('the name of the cluster'),
     replicas: whole(1, REPLICAS_MAX).default(3),
     ackQuorum: whole(1, 9).optional(),
-    sales: z.enum(SALES_MODES, 'must be one of open, notify, paid').default('open'),
+    sales: z.enum(SALES_MODES, 'must be one of open, notify, paid').optional(),
     trustedAgencies: z
       .array(
         z.string(AGENCY_NAME).regex(CALLER_SHAPE, AGENCY_NAME),

@@ -90,7 +90,6 @@ export function configOf(data: string, node: JoinedNode): ClusterConfig {
       name: certs?.clusterName ?? node.clusterId,
       replicas: node.replicas,
       ackQuorum: node.ackQuorum,
-      sales: 'open', // This setting only affects the initialisation of a new cluster.
     },
     security: certs && securityOf(certs.directory, nodeId),
     dataDirectory: data,

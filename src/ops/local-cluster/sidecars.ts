@@ -97,7 +97,8 @@ export class Sidecars implements SidecarRunner {
         `this cluster was restored from a snapshot of ${from}`,
         `if it replaces that cluster, add clusterId: ${clusterId} and formerly: [${from}] under services in ${file.config.file}`,
       );
-    if (isFirst && file.config.cluster.sales === 'open')
+    // The nodes would choose this mode a moment after the services have connected, but the first sale may come sooner.
+    if (isFirst && file.config.cluster.sales === undefined)
       await client.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_TOLD });
     const secret = isFirst ? undefined : await this.#provideSecret(client);
     let bank: string | undefined;

@@ -1,6 +1,6 @@
 /**
  * Placing an order and confirming a hold. The rule behind both is that no seat is given away by accident: a line that has
- * fares sells only at its price.
+ * fares sells only at its price, and a railway that charges fares sells another line without one only if it has declared it free.
  */
 import {
   type BuyerOption,
@@ -25,6 +25,13 @@ export type Purchase = BuyRequest & PlaceOptions & { readonly offer: Trip };
 /** A sale was refused because its line has fares and its price is unavailable. Staff can repeat it with `noPrice`. */
 export class PriceRequired extends RailkvError {}
 
+const unpricedLine = (line: string): PriceRequired =>
+  new PriceRequired(
+    'NO_FARE',
+    `line ${line} has no fares although other lines do, and is not declared free with railkv sales --free ${line}: nothing was sold`,
+    { metadata: { line } },
+  );
+
 /**
  * Calls `place`, unless the line sells without a price.
  * @param place Places the order at the order service.
@@ -38,7 +45,8 @@ export async function placeIfPriced(
   place: () => Promise<PlacedOrder>,
 ): Promise<PlacedOrder | undefined> {
   if (!(await railkv.orders.available(call))) {
-    const fares = await faresOfLine(railkv, line, call);
+    const { fares, lacksFares } = await recordOf(railkv, line, call);
+    if (lacksFares) throw unpricedLine(line);
     if (fares === undefined) return undefined;
     const why =
       fares === 'recorded' ? `line ${line} has fares` : `the configured fares may cover line ${line}`;
@@ -52,10 +60,11 @@ export async function placeIfPriced(
     // Two sources say whether the line has fares. For a new line, the order service knows it before the cluster's record is
     // updated. The record still counts if the service has lost the line's fares.
     const { lineHasFares } = error.metadata;
-    const fares = await faresOfLine(railkv, line, call);
+    const { fares, free, lacksFares } = await recordOf(railkv, line, call);
     const hasFares =
       lineHasFares === 'true' || fares === 'recorded' || (fares === 'assumed' && lineHasFares !== 'false');
-    if (!hasFares && (await railkv.cluster.describe(call)).sales !== 'paid') return undefined;
+    if (!hasFares && lacksFares) throw unpricedLine(line);
+    if (!hasFares && (free || (await railkv.cluster.describe(call)).sales !== 'paid')) return undefined;
     throw new PriceRequired('NO_FARE', error.message, { metadata: error.metadata, cause: error });
   }
 }
@@ -71,7 +80,7 @@ export async function confirmHold(
   options: CommandOptions & BuyerOption & NoPriceOption,
 ): Promise<Order> {
   const line = parseOrderReference(reference)?.line ?? '';
-  if (options.noPrice !== true && (await faresOfLine(railkv, line, options)) !== undefined) {
+  if (options.noPrice !== true && (await recordOf(railkv, line, options)).fares !== undefined) {
     const { state, money } = await railkv.tickets.order(reference, { ...options, read: 'linearizable' });
     if (state === 'held' && money === undefined)
       throw new PriceRequired(
@@ -93,6 +102,6 @@ export function passesByRoom(passes: readonly string[]): Record<string, string> 
 }
 
 /** Reads the cluster's record of whether a line has fares. It needs no order service, and every role may read it. */
-async function faresOfLine(railkv: RailkvClient, line: string, call: CallOptions): Promise<Line['fares']> {
-  return (await railkv.tickets.lines(call)).find((each) => each.line === line)?.fares;
+async function recordOf(railkv: RailkvClient, line: string, call: CallOptions): Promise<Partial<Line>> {
+  return (await railkv.tickets.lines(call)).find((each) => each.line === line) ?? {};
 }

@@ -28,6 +28,7 @@ export const SERVICE_RECORDS = {
   'reconciliation/': 'none',
   'recoveries/': 'none',
   'restore/': 'none',
+  'sales-open': 'none',
 } as const satisfies Record<string, ErasureRule>;
 
 export const serviceKey = (prefix: keyof typeof SERVICE_RECORDS, rest = ''): string =>

@@ -5,6 +5,7 @@ import { pb } from '../../proto/index.js';
 import { plainKey } from '../../proto/keys.js';
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_HOLD_KEY } from '../../rules/cluster/level-hold.js';
+import { OPEN_MODE_KEY } from '../../rules/cluster/open-mode.js';
 import { kvScan, missingKvScan } from '../../store/tickets/reads/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
@@ -19,7 +20,7 @@ export class NodeKvService implements KvService {
     request: pb.KvGetRequest,
     deadlineMs: number,
   ): Promise<pb.KvGetResponse.$Properties> {
-    if (request.key !== LEVEL_HOLD_KEY) authoriseKey(caller, request.key);
+    if (request.key !== LEVEL_HOLD_KEY && request.key !== OPEN_MODE_KEY) authoriseKey(caller, request.key);
     const { core } = this.node;
     return readResponse(core, latestByDefault(request), deadlineMs, ({ machine, group, isLeader }) => ({
       missing: () => missingKvGet(machine, request),

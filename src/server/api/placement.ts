@@ -102,6 +102,11 @@ export class NodePlacementService implements PlacementService {
     recordFares: pb.RecordFaresRequest,
     deadlineMs: number,
   ): Promise<pb.RecordFaresResponse> {
+    for (const list of ['forget', 'free', 'notFree'] as const) {
+      const named = recordFares[list].map((line) => ({ line }));
+      await this.#resolveLines(named, deadlineMs);
+      recordFares[list] = named.map(({ line }) => line);
+    }
     const { revision } = await changePlacement(this.node.core, 'noted', caller, { recordFares }, deadlineMs);
     return { revision };
   }
@@ -126,7 +131,7 @@ export class NodePlacementService implements PlacementService {
     changeRoom: pb.ChangeRoomRequest,
     deadlineMs: number,
   ): Promise<pb.ChangeRoomResponse.$Properties> {
-    await this.#resolveLines(changeRoom, deadlineMs);
+    await this.#resolveLines([changeRoom.create ?? [], changeRoom.cover?.runs ?? []].flat(), deadlineMs);
     const { revision, room } = await changePlacement(
       this.node.core,
       'room',
@@ -138,15 +143,14 @@ export class NodePlacementService implements PlacementService {
   }
 
   /**
-   * A room for a misspelt line would leave the real one without a queue. The leader resolves the names, because the rule depends on its
+   * A misspelt line would leave the real one without its queue, or free. The leader resolves the names, because the rule depends on its
    * runtime, and the result stays valid because no line is ever removed.
    * @throws RailkvError LINE_NOT_FOUND or INVALID_REQUEST
    */
-  async #resolveLines(request: pb.ChangeRoomRequest, deadlineMs: number): Promise<void> {
+  async #resolveLines(naming: readonly { line: string }[], deadlineMs: number): Promise<void> {
     const { core } = this.node;
     const replica = placementLeader(core);
     const { machine } = replica;
-    const naming = [request.create ?? [], request.cover?.runs ?? []].flat();
     const unknown = naming.filter(({ line }) => line !== '' && !machine.hasLine(line));
     if (unknown.length === 0) return;
     const { value: lines } = await readAt(core, replica, LINEARIZABLE, deadlineMs, () => ({

@@ -39,7 +39,7 @@ export interface StoreConfig {
     readonly name: string;
     readonly replicas: number;
     readonly ackQuorum: number;
-    readonly sales: SalesMode;
+    readonly sales?: SalesMode | undefined;
     readonly trustedAgencies?: readonly string[] | undefined;
   };
   /** Undefined for a plaintext cluster, which may use only loopback addresses. */

@@ -44,7 +44,7 @@ export function firstMeta(placed: PlacedGroup, node: string): GroupSeed | undefi
 export const isPlacement = (group: number): boolean => group === PLACEMENT_GROUP;
 
 /** Builds the command that initializes group 0 from the node's configuration. */
-export const bootstrapOf = ({ sales = 'open', ...config }: NodeConfig): pb.BootstrapCluster.$Properties => ({
+export const bootstrapOf = ({ sales, ...config }: NodeConfig): pb.BootstrapCluster.$Properties => ({
   clusterId: config.clusterId,
   nodes: config.nodes.map((node) => ({
     nodeId: node.nodeId,
@@ -56,6 +56,6 @@ export const bootstrapOf = ({ sales = 'open', ...config }: NodeConfig): pb.Boots
   defaultReplicas: config.defaultReplicas,
   defaultAckQuorum: config.defaultAckQuorum,
   level: levelToWire(config.versions.level),
-  ...(sales !== 'open' && { sales: salesToWire(sales) }),
+  ...(sales !== undefined && { sales: salesToWire(sales) }),
   ...trustedAgenciesToWire(config.trustedAgencies),
 });

@@ -7,6 +7,7 @@ import { fail } from '../../env/invariant.js';
 import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
 import { inRange, PLACEMENT_GROUP, plainKey, sellsTickets } from '../../proto/keys.js';
+import { SALES_MODES, type SalesMode } from '../../proto/placement-names.js';
 import { FLOOR_LEVEL, formatsOf } from '../../proto/versions.js';
 import { type GroupId, replicaId } from '../../raft/ids.js';
 import { PENDING_ERASURE_KEYS, type RestoreRecord, restoreKey } from '../../rules/cluster/restore-record.js';
@@ -22,12 +23,14 @@ import {
   placementGroup,
   withIntent,
 } from '../../shard/descriptor.js';
+import { encodeFareRecord } from '../../shard/fare-record.js';
 import { firstIntent, wantedState } from '../../shard/intent.js';
 import { Loads, placeGroup } from '../../shard/place-group.js';
 import { placementReplicaCount, stayingNodes } from '../../shard/placement-replicas.js';
 import {
   decodeHead,
   encodeHead,
+  FARES_ROW,
   groupRow,
   HEAD_ROW,
   nodeRow,
@@ -75,6 +78,10 @@ export interface RestorePlan {
   readonly hadPayments: boolean;
   /** The agencies that the saved cluster trusted. The new one trusts none, because any of them may have been removed since. */
   readonly formerAgencies: readonly string[];
+  /** The lines that the saved cluster had declared free. The new one has none, for the same reason. */
+  readonly formerFreeLines: readonly string[];
+  /** The stricter of the saved cluster's sales mode and the cluster file's, because an operator may have tightened it since. */
+  readonly sales: SalesMode;
   /** The log entries that write the restore record and the pending erasures, by the group that owns their keys. */
   readonly entries: ReadonlyMap<number, readonly Uint8Array[]>;
 }
@@ -126,7 +133,7 @@ export function groupsOfRows(rows: Rows): PlacedGroup[] {
  * @param rows The placement rows of group 0's snapshot.
  */
 export function planRestore(
-  config: Pick<NodeConfig, 'clusterId' | 'nodes' | 'defaultReplicas' | 'defaultAckQuorum'>,
+  config: Pick<NodeConfig, 'clusterId' | 'nodes' | 'defaultReplicas' | 'defaultAckQuorum' | 'sales'>,
   metas: readonly GroupMeta[],
   rows: Rows,
   { pendingErasures = [], hasOrderLists = false, ...point }: RestoredPoint,
@@ -181,17 +188,22 @@ export function planRestore(
     return withIntent(group, { ...intent, adoptedConfVersion: confVersion });
   });
   const { clusterId } = config;
-  const { takesPayments, settings } = PlacementState.fromRows(rows);
+  const { takesPayments, settings, fares } = PlacementState.fromRows(rows);
   const hadPayments = hasOrderLists || takesPayments;
+  const sales =
+    SALES_MODES.findLast((mode) => mode === settings.sales || mode === config.sales) ?? settings.sales;
   // A line without runs counts too, because the lost period may have published and sold some.
   const stopsSales = hadPayments || groups.some(({ group, range }) => sellsTickets(group, range));
   const placementRows = new Map(rows.entries().filter(([key]) => IS_COPIED[parseRow(key).kind]));
   const formerAgencies = settings.trustedAgencies ?? [];
-  if (formerAgencies.length > 0)
+  if (formerAgencies.length > 0 || sales !== settings.sales)
     placementRows.set(
       SETTINGS_ROW,
-      pb.PlacementSettings.encode(settingsToRow({ ...settings, trustedAgencies: [] })).finish(),
+      pb.PlacementSettings.encode(
+        settingsToRow({ ...settings, sales, ...(settings.trustedAgencies && { trustedAgencies: [] }) }),
+      ).finish(),
     );
+  if (fares.free.size > 0) placementRows.set(FARES_ROW, encodeFareRecord({ ...fares, free: new Set() }));
   placementRows.set(
     HEAD_ROW,
     encodeHead({
@@ -229,6 +241,8 @@ export function planRestore(
     stopsSales,
     hadPayments,
     formerAgencies,
+    formerFreeLines: [...fares.free],
+    sales,
     entries: firstEntries(clusterId, record, pendingErasures, groups, head.level),
   };
 }

@@ -90,7 +90,7 @@ async function applyPlan(
       ...ackQuorumAdvice(plan, verified),
       ...(plan.groups.some(({ group }) => group === PLACEMENT_GROUP)
         ? [
-            'a recovered group 0 trusts no agency: if you have trusted agencies, list them again with railkv sales',
+            'a recovered group 0 trusts no agency and has no free line: if you had any, list them again with railkv sales',
           ]
         : []),
       ...(plan.lostNodes.length === 0

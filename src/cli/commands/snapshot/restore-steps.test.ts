@@ -9,6 +9,7 @@ const stepsOf = (stopsSales: boolean, hadPayments: boolean, formerAgencies: stri
     stopsSales,
     hadPayments,
     formerAgencies,
+    formerFreeLines: formerAgencies.length > 0 ? ['shuttle'] : [],
   });
 
 it('a cluster with only plain keys gets no step about sales', () => {
@@ -25,6 +26,7 @@ it('a cluster with payments names the former cluster for its services, and recon
   expect(stepsOf(true, true).join('\n')).toMatch(/4,.*formerly: \[old\].*7,.*payments reconcile\n/s);
 });
 
-it('a cluster that trusted agencies gets the command that lists them again', () => {
+it('a cluster with trusted agencies and free lines gets the commands that list them again', () => {
+  expect(stepsOf(true, true, ['north']).join('\n')).toMatch(/5,.*railkv sales --free shuttle\n/);
   expect(stepsOf(true, true, ['north']).join('\n')).toMatch(/5,.*railkv sales --trusted-agencies north\n/);
 });

@@ -1,9 +1,13 @@
 /** The steps that follow the restore of the data, with the numbers that they have in docs/backup.md. */
 
 import type { Restored } from '../../../ops/backup/restore.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { trustCommand } from '../../../text/trust-command.js';
 
-type Facts = Pick<Restored, 'clusterId' | 'stopsSales' | 'hadPayments' | 'formerAgencies'> & {
+type Facts = Pick<
+  Restored,
+  'clusterId' | 'stopsSales' | 'hadPayments' | 'formerAgencies' | 'formerFreeLines'
+> & {
   readonly config: Pick<Restored['config'], 'file' | 'services'>;
   readonly manifest: Pick<Restored['manifest'], 'clusterId'>;
 };
@@ -37,7 +41,7 @@ export function remainingSteps(restored: Facts): Step[] {
 
 /** Returns the steps that are left once all processes run, as they do after an installation. */
 export function stepsAfterStart(restored: Facts): Step[] {
-  const { stopsSales, manifest, formerAgencies } = restored;
+  const { stopsSales, manifest, formerAgencies, formerFreeLines } = restored;
   const hasPayments = takesPayments(restored);
   return [
     ...step(
@@ -49,6 +53,11 @@ export function stepsAfterStart(restored: Facts): Step[] {
       5,
       formerAgencies.length > 0 &&
         `trust the snapshot's agencies again, without those that you have removed since: ${trustCommand(formerAgencies)}`,
+    ),
+    ...step(
+      5,
+      formerFreeLines.length > 0 &&
+        `declare the snapshot's free lines again, if they still are: railkv sales ${formerFreeLines.map((line) => `--free ${shellWord(line)}`).join(' ')}`,
     ),
     ...step(
       6,

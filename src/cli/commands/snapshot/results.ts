@@ -161,6 +161,7 @@ export function describeRestored({ colours }: Invocation, restored: Restored): s
     `${colours.green('restored')} ${plural(groups, 'group')} of cluster ${manifest.clusterId}, saved at ${manifest.savedAt}, as cluster ${clusterId}\n`,
     ...nodes.map((node) => `  ${node.id}  ${node.directory}  ${plural(node.groups, 'group')}\n`),
     `new groups get ${describeNumbers(defaults)}\n`,
+    restored.sales === 'open' ? '' : `the sales mode is ${restored.sales}\n`,
     ...describeWeakened(weakened).map((line) => `${colours.yellow('weakened')} ${line}\n`),
     'audited: every replica matches the snapshot\n',
     stopsSales ? 'nothing is sold until step 7, because the buyers of lost sales still hold tickets\n' : '',

@@ -145,7 +145,7 @@ function serviceChecks({ config, processes: { services, gateways, bank } }: Depl
   if (services.length === 0)
     return [
       ...when(
-        config.cluster.sales !== 'open',
+        (config.cluster.sales ?? 'open') !== 'open',
         ['cluster', 'sales'],
         'needs the services, and no machine runs them: add deploy.services',
       ),

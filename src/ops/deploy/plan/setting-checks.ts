@@ -74,7 +74,7 @@ export function changedNaming({ config }: Deployment, output: string): [setting:
  * @throws UsageError if the statement is needless, so that the option cannot stay in a script
  */
 export function checkSales({ config }: Deployment, output: string, isChanged: boolean): void {
-  const { sales, trustedAgencies = [] } = config.cluster;
+  const { sales = 'open', trustedAgencies = [] } = config.cluster;
   const before = distributedIn(output).map(({ cluster }) => cluster);
   const removed = new Set(
     before.flatMap((each) => each.trustedAgencies).filter((name) => !trustedAgencies.includes(name)),

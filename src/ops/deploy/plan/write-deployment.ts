@@ -257,7 +257,7 @@ async function clusterOf(
   createsData: boolean,
 ): Promise<DeploymentRecord> {
   if (earlier !== undefined && !createsData) return earlier;
-  const { name, ...bootstrap } = deployment.config.cluster;
+  const { name, replicas, ackQuorum, sales = 'open' } = deployment.config.cluster;
   const init: CreateData = (path) => createNodes(readClusterFile(path), options.version);
   const clusterId =
     createsData && !options.isDryRun
@@ -273,7 +273,7 @@ async function clusterOf(
     clusterId,
     formerly: replaced,
     isAdopted: earlier?.isAdopted ?? options.adopt !== undefined,
-    bootstrap,
+    bootstrap: { replicas, ackQuorum, sales },
     nodes: deployment.config.nodes.map(({ id }) => ({ id, joins: false, firstStartUntilMs })),
     secrets: [],
     ownSecrets: [],

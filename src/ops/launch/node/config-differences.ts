@@ -40,9 +40,7 @@ export function differencesOf(
   compareNumber('cluster.replicas', config.cluster.replicas, cluster.defaultReplicas);
   compareNumber('cluster.ackQuorum', config.cluster.ackQuorum, cluster.defaultAckQuorum);
   const { sales } = config.cluster;
-  // Do not report a difference if the file has the default sales mode, `open` (no payments, no notifications), because `railkv start`
-  // turns notifications on in such a cluster.
-  if (sales !== 'open' && sales !== cluster.sales)
+  if (sales !== undefined && sales !== cluster.sales)
     found.push({
       where: 'cluster.sales',
       file: sales,

@@ -12,10 +12,17 @@ type World = Partial<PlacementView> & {
   readonly hasLedger?: boolean;
 };
 
-function checksOf({ revision = 7, viewAgeMs = 0, tookPayments = false, ...fields }: World): PaymentChecks {
+function checksOf({
+  revision = 7,
+  level = 32,
+  viewAgeMs = 0,
+  tookPayments = false,
+  ...fields
+}: World): PaymentChecks {
   const fares = { ...NO_FARES, withFares: new Set(['priced']) };
   const view = Object.assign(new PlacementView(), { fares }, fields);
   view.setRevision(revision);
+  view.setLevel(level);
   return new PaymentChecks(
     { view, agent: { viewAgeMs }, tookPayments },
     { consumers: { addresses: ['a:1', 'b:1'] } },
@@ -106,6 +113,30 @@ describe('a line without fares', () => {
     expect(verdict({ sales }, 'agency', 'free')).toBe('PAYMENT_REQUIRED');
     expect(verdict({ sales, trustedAgencies: ['north'] }, 'agency', 'free')).toBe('allowed');
     expect(verdict({ sales }, 'seller', 'free')).toBe('allowed');
+  });
+});
+
+describe.each(['open', 'notify', 'paid'] as const)('from level 33, in the mode %s', (sales) => {
+  const world = {
+    sales,
+    level: 33,
+    fares: { ...NO_FARES, withFares: new Set(['priced']), free: new Set(['free']) },
+  };
+
+  it.each(['buyer', 'agency'] as const)(
+    'a %s gets a ticket without a price only on a line that is declared free',
+    (role) => {
+      expect(['priced', 'new', 'free'].map((line) => verdict(world, role, line))).toEqual([
+        'PAYMENT_REQUIRED',
+        'PAYMENT_REQUIRED',
+        'allowed',
+      ]);
+    },
+  );
+
+  it('staff and listed agencies sell on a line that lacks fares', () => {
+    expect(verdict(world, 'seller', 'new')).toBe('allowed');
+    expect(verdict({ ...world, trustedAgencies: ['north'] }, 'agency', 'new')).toBe('allowed');
   });
 });
 

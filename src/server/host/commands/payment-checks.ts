@@ -1,14 +1,15 @@
 /**
  * Decides who may get a ticket from a node without paying for it.
  *
- * A ticket needs a price if its line has fares. A buyer's ticket also needs one on every other line in the sales mode `paid`.
+ * A ticket needs a price if its line has fares. Once any line has fares, and always in the sales mode `paid`, a buyer's ticket also needs
+ * one on every other line that is not declared free.
  */
 import { authoriseNoPrice } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { agencyOf, isConfined, isTrusted, sellerOf } from '../../../rules/orders/sellers.js';
-import { faresOfLine } from '../../../shard/fare-record.js';
+import { faresOfLine, lacksFares } from '../../../shard/fare-record.js';
 import type { Sender } from '../../../store/tickets/commands/command-entry.js';
 import type { NodeView } from '../node-view.js';
 
@@ -20,6 +21,13 @@ type Asker = Sender & { readonly role: CallerRole };
 /** The agency that sends a command, or for which a service sends it. */
 const agencyBehind = ({ role, caller, soldBy }: Asker): string | undefined =>
   role === 'agency' || role === 'service' ? agencyOf(sellerOf(caller, soldBy)) : undefined;
+
+const noFares = (line: string, wayOut: string): RailkvError =>
+  new RailkvError(
+    'PAYMENT_REQUIRED',
+    `line ${line} has no fares although other lines do, so buyers get no ticket for it: the railway must add its fares, or declare it free with railkv sales --free ${line}${wayOut}`,
+    { metadata: { line } },
+  );
 
 export interface PaymentNode extends Pick<NodeView, 'view'> {
   readonly agent: { readonly viewAgeMs: number };
@@ -70,24 +78,33 @@ export class PaymentChecks {
     if (view.revision === 0) throw this.placementUnknown('determine whether tickets require payment');
     const line = (purchase?.run ?? confirm?.order?.run)?.line ?? '';
     const hasFares = faresOfLine(view.fares, line) !== pb.LineFares.LINE_FARES_NONE;
-    if (!hasFares && view.sales !== 'paid') return undefined;
-    const rule = hasFares ? `line ${line} has fares` : 'the sales mode is paid';
+    const isUnpriced = lacksFares(view, line);
+    if (!hasFares && !isUnpriced && view.sales !== 'paid') return undefined;
+    if (view.fares.free.has(line)) return this.#checkViewAge();
+    const required = (wayOut: string): RailkvError =>
+      isUnpriced
+        ? noFares(line, wayOut)
+        : this.#paymentRequired(hasFares ? `line ${line} has fares` : 'the sales mode is paid', wayOut);
     // Without TLS every caller has the role `operator`, so one that acts for no other user counts as a buyer.
-    if (role === 'buyer') return this.#paymentRequired(rule, '');
+    if (role === 'buyer') return required('');
     const isUntrusted = role === 'agency' && !isTrusted(view, seller);
     if (!noPrice && !isUntrusted && (hasFares || (role === 'operator' && seller === '')))
-      return this.#paymentRequired(rule, '; staff can sell without a price by passing noPrice (--no-price)');
-    if ((view.sales === 'paid' || role === 'agency') && agent.viewAgeMs > VIEW_AGE_MS_MAX)
-      throw new RailkvError(
-        'NO_LEADER',
-        `this node has had no contact with the leader of group 0 for more than ${VIEW_AGE_MS_MAX / 1_000} s or since its start, so it sells nothing without a price: try again`,
-        { retryAfterMs: 200 },
-      );
+      return required('; staff can sell without a price by passing noPrice (--no-price)');
+    if (view.sales === 'paid' || role === 'agency') this.#checkViewAge();
     if (!isUntrusted) return undefined;
     return this.#paymentRequired(
       `the railway has not allowed agency ${seller} to sell without a payment`,
       '',
     );
+  }
+
+  #checkViewAge(): undefined {
+    if (this.node.agent.viewAgeMs > VIEW_AGE_MS_MAX)
+      throw new RailkvError(
+        'NO_LEADER',
+        `this node has had no contact with the leader of group 0 for more than ${VIEW_AGE_MS_MAX / 1_000} s or since its start, so it sells nothing without a price: try again`,
+        { retryAfterMs: 200 },
+      );
   }
 
   /** Only an agency that the railway trusts takes its own payments, in every sales mode. */

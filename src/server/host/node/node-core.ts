@@ -32,7 +32,7 @@ import { PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
 import { votingNodes } from '../peers/voting-nodes.js';
 import { GroupSizes } from '../placement/group-sizes.js';
-import type { ReadHold } from '../placement/level-raiser.js';
+import type { HasKey } from '../placement/level-raiser.js';
 import { NodeReports } from '../placement/node-reports.js';
 import { PlacementAgent } from '../placement/placement-agent.js';
 import { PlacementDriving } from '../placement/placement-driving.js';
@@ -65,7 +65,7 @@ export interface NodeCoreParts {
   readonly store: NodeStore;
   readonly transport: PeerTransport;
   readonly memory: ClusterMemory;
-  readonly readHold: ReadHold;
+  readonly hasKey: HasKey;
   readonly upkeep?: UpkeepProgress | undefined;
 }
 
@@ -139,7 +139,7 @@ export class NodeCore implements NodeComponents {
   readonly #startedMs: number;
   readonly #ticker: NodeTicker;
 
-  constructor({ config, env, store, transport, memory, readHold, upkeep }: NodeCoreParts) {
+  constructor({ config, env, store, transport, memory, hasKey, upkeep }: NodeCoreParts) {
     this.config = config;
     this.env = env;
     this.store = store;
@@ -189,7 +189,7 @@ export class NodeCore implements NodeComponents {
     this.reports = new NodeReports(this, transport, this.changes, this.orders, this.receivedReports);
     this.sizes = new GroupSizes(this, registry, this.reports);
     this.agent = new PlacementAgent(this, store, transport);
-    this.driving = new PlacementDriving(this, readHold, store, versions, this.receivedReports, this.orders);
+    this.driving = new PlacementDriving(this, hasKey, store, versions, this.receivedReports, this.orders);
 
     this.membership = new Membership(this, store, this.installs, transport, this.agent);
     this.splits = new Splits(this, store, this.checkpoints, registry, this.deadlines, this.reports);

@@ -6,12 +6,13 @@
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
+import { LEVEL_HOLD_KEY } from '../../../rules/cluster/level-hold.js';
 
 /**
- * Reads whether the level is held.
+ * Reads whether a plain key exists.
  * @param deadlineMs Wall-clock milliseconds since the epoch.
  */
-export type ReadHold = (deadlineMs: number) => Promise<boolean>;
+export type HasKey = (key: string, deadlineMs: number) => Promise<boolean>;
 
 /** A read that found no hold permits a rise for this long after the read began. */
 const PERMIT_MS = 3_000;
@@ -26,7 +27,7 @@ export class LevelRaiser {
 
   constructor(
     private readonly env: Pick<Env, 'clock' | 'log'>,
-    private readonly readHold: ReadHold,
+    private readonly hasKey: HasKey,
   ) {}
 
   /**
@@ -47,7 +48,8 @@ export class LevelRaiser {
     const { clock } = this.env;
     this.#nextReadMs = Number.POSITIVE_INFINITY;
     try {
-      if (await this.readHold(clock.wallMs() + PERMIT_MS)) this.#logOnce('cluster level is held', {});
+      if (await this.hasKey(LEVEL_HOLD_KEY, clock.wallMs() + PERMIT_MS))
+        this.#logOnce('cluster level is held', {});
       else this.#permittedUntilMs = startMs + PERMIT_MS;
     } catch (error) {
       this.#logOnce('cluster level not raised, because its hold cannot be read', { error: describe(error) });

@@ -37,6 +37,7 @@ export function nodeReport(node: ReportedNode): pb.NodeReport {
     unknownGroups: sorted(hosted(node)).filter((group) => view.group(group) === undefined),
     recoveries: recoveriesToWire(recoveriesOf(node.store.recoveries)),
     carried: carried(node) ?? null,
+    salesOpen: config.sales === 'open',
     ...listensAt(config),
   };
 }

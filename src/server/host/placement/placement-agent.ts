@@ -80,9 +80,9 @@ export class PlacementAgent {
   }
 
   /** After a crash, the node has the rules of its last checkpoint until group 0 has a leader, so old ones would give tickets away. */
-  #storeSaleRules({ sales, fares }: PlacementView): void {
+  #storeSaleRules({ sales, fares, level }: PlacementView): void {
     const { placement, checkpoints, disk } = this.node;
-    const rules = [sales, fares];
+    const rules = [sales, fares, level];
     this.#stored ??= rules;
     const isStored = this.#stored.every((rule, at) => rule === rules[at]);
     if (isStored || placement === undefined || !disk.mayCompact) return;

@@ -15,7 +15,8 @@ import type { PeerTransport } from '../../peer-transport.js';
 import type { Floor } from '../floor/floor.js';
 import { recoveriesOf } from '../peers/lost-nodes.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
-import { LevelRaiser, type ReadHold } from './level-raiser.js';
+import { DefaultSalesMode, type NotifyingNode } from './default-sales-mode.js';
+import { type HasKey, LevelRaiser } from './level-raiser.js';
 import {
   isAtFloor,
   type PlacementNode,
@@ -34,22 +35,25 @@ const ENTRY_MS = 5_000;
 export class PlacementDriving {
   readonly driver: PlacementDriver;
   readonly #raiser: LevelRaiser;
+  readonly #salesMode: DefaultSalesMode;
   #term: number | undefined;
   #nextMs = 0;
   #writing = false;
 
   constructor(
-    private readonly node: PlacementNode & {
-      readonly floor: Floor;
-      readonly transport: Pick<PeerTransport, 'send'>;
-    },
-    readHold: ReadHold,
+    private readonly node: PlacementNode &
+      NotifyingNode & {
+        readonly floor: Floor;
+        readonly transport: Pick<PeerTransport, 'send'>;
+      },
+    hasKey: HasKey,
     private readonly store: Pick<NodeStore, 'recoveries'>,
     private readonly versions: PeerVersions,
     private readonly receivedReports: LatestReports,
     private readonly orders: { take(orders: readonly pb.StepOrder[]): void },
   ) {
-    this.#raiser = new LevelRaiser(node.env, readHold);
+    this.#raiser = new LevelRaiser(node.env, hasKey);
+    this.#salesMode = new DefaultSalesMode(node, receivedReports, hasKey);
     this.driver = new PlacementDriver({
       latestReports: receivedReports,
       facts: () => {
@@ -105,7 +109,8 @@ export class PlacementDriving {
       recoveriesOf(this.store.recoveries),
       this.receivedReports,
     );
-    return { commands: command === undefined ? commands : [command, ...commands], orders };
+    const own = [command, this.#salesMode.command(machine)].filter((each) => each !== undefined);
+    return { commands: [...own, ...commands], orders };
   }
 
   /**
@@ -150,6 +155,8 @@ export class PlacementDriving {
     if (answer?.kind === 'refused')
       log.info({ command: Object.keys(command), why: answer.message }, 'placement command rejected');
     if (answer?.kind === 'raised') log.info({ level: answer.level }, 'cluster level raised');
+    if (answer?.kind === 'settings' && command.defaultSalesMode)
+      log.info({ sales: answer.settings.sales }, 'sales mode set');
     if (answer?.kind !== 'started') return;
     for (const result of answer.results) {
       if (result.kind === 'refused') log.info({ why: result.message }, 'operator not started');

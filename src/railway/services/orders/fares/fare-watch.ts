@@ -99,10 +99,11 @@ export class FareWatch implements Worker, HasFaults {
     try {
       const fares = await pricing.refresh(table);
       const withdrawn = new Set(listed.flatMap((each) => (each.withdrawn ? each.line : [])));
+      const free = new Set(listed.flatMap((each) => (each.free ? each.line : [])));
       const report = await checkLines(fares, async (line) => {
         const checked = await this.#checkLine(fares, line, withdrawn.has(line));
         classes.set(line, checked.classes);
-        return checked;
+        return free.has(line) ? { ...checked, unpriced: [], unpricedCount: 0 } : checked;
       });
       // Fare rows that match no train are not a fault before the first import, or if they belong to the sample fares, whose
       // timetable may not have been imported.
