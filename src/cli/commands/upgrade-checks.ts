@@ -9,8 +9,8 @@ import { isMissing } from '../../health/processes/services.js';
 import { BREAKS, type BreakId } from '../../health/upgrade/breaks.js';
 import { DEFAULT_CONFIG } from '../../ops/local-cluster/data-directory.js';
 import { FLOOR_LEVEL, VERSIONS } from '../../proto/versions.js';
-import { senderProblem } from '../../railway/config/services-section.js';
 import { plural } from '../../text/format.js';
+import { senderProblem } from '../../text/mail-sender.js';
 import { readYamlFile } from '../../text/yaml-source.js';
 
 interface UpgradeFacts extends Examination {

@@ -1,6 +1,5 @@
 /** The schema of the `services` section of cluster.yaml. `railkv services` uses it, and nodes do not. */
 import ipaddr from 'ipaddr.js';
-import addressparser from 'nodemailer/lib/addressparser';
 import { z } from 'zod';
 import { DAY_MS } from '../../rules/dates.js';
 import {
@@ -11,6 +10,7 @@ import {
   secretSource,
   webAddress,
 } from '../../server/config/field-schemas.js';
+import { senderProblem } from '../../text/mail-sender.js';
 import { paymentsSchema } from './payments-section.js';
 
 const network = z.string('must be a network').refine((text) => ipaddr.isValidCIDR(text), {
@@ -38,14 +38,7 @@ export const mailServerProblem = (text: string): string | undefined =>
     ? undefined
     : `must be the address of a mail server, such as smtps://NAME@mail.example.com or smtp://mail.example.com:587${passwordAdvice('services.mail.passwordFrom')}`;
 
-/** Applies the rule by which nodemailer refuses a sender: it needs an address, and no other part of it may look like one. */
-export function senderProblem(text: string): string | undefined {
-  const entries = addressparser(text, { flatten: true });
-  return entries.some(({ address }) => address.includes('@')) &&
-    entries.every(({ name, address }) => address !== '' || !name.includes('@'))
-    ? undefined
-    : 'must be the sender of e-mails, with an e-mail address, such as Tickets <tickets@example.com>. Put a name that has an @ in double quotes, and the address in none';
-}
+export { senderProblem };
 
 export const BANK_URL_RULE = 'must be an http or https URL without a path, such as http://localhost:7600';
 

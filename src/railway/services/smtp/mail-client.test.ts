@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { testEnv } from '../../../edge/grpc/testing.js';
-import { senderProblem } from '../../config/services-section.js';
+import { senderProblem } from '../../../text/mail-sender.js';
 import { readTemplates } from '../main/template-files.js';
 import { Delivery } from '../notifications/delivery.js';
 import { MailChannel } from '../notifications/mail-channel.js';
