@@ -287,6 +287,26 @@ describe('railkv archive', () => {
     expect([await warned(1), await warned(30)]).toEqual([[LINE], []]);
   });
 
+  it('makes a cash report ask for the archive up to the day of the last refund of an archived run', async () => {
+    await finish(publish(1));
+    const reference = await finish(sell('a', runOf(1)));
+    goToDay(4);
+    const buyer = { buyer: ALICE.id };
+    await finish(railkv.ledger.refund(reference, { owed: 100 }, buyer));
+    const { changes = [] } = await finish(
+      railkv.ledger.recordRefund(reference, { debt: 1, refund: 're-1' }, buyer),
+    );
+    await finish(railkv.ledger.recordNotification(reference, { revision: changes.length }, buyer));
+    goToDay(KEEP_DAYS + 10);
+    await finish(archive(new ArchiveFolder(folder, 'sim')));
+    expect(await inStore(reference)).toBe('RUN_RETIRED');
+    const warned = async (day: number) => {
+      const fromMs = EPOCH_MS + day * DAY_MS;
+      return (await finish(railkv.staff.cashReport({ fromMs, untilMs: fromMs + DAY_MS }))).archivedLines;
+    };
+    expect([await warned(4), await warned(5)]).toEqual([[LINE], []]);
+  });
+
   it('does not report an order as missing if a folder of the archive cannot be read', async () => {
     symlinkSync('loop', join(folder, 'loop'));
     const { stderr } = await command('order', `${LINE}/G1/${dateOf(1)}/a`, '--archive', folder);

@@ -17,6 +17,7 @@ import type { RunKey } from '../types/ticket-types.js';
 const CONCURRENCY = 16;
 /** The lowest character that a train's name may have. Appending it gives the next possible name. */
 const LOWEST = ' ';
+const FIRST_DATE = '1970-01-01';
 
 export interface ArchiveReader {
   readonly tickets: Pick<RunReads, 'run'>;
@@ -34,12 +35,32 @@ export async function hasArchivedRuns(
   return (await archivedLines(reader, lines, date, options)).length > 0;
 }
 
-/** Returns, sorted, those of the lines that have a retired run on `date` or a later date. */
+/** Returns those of the lines whose retired runs may have refunded money at `fromMs` or later. */
+export const linesWithArchivedRefunds = (
+  reader: ArchiveReader,
+  lines: readonly string[],
+  fromMs: number,
+  options: ReadCallOptions,
+): Promise<string[]> =>
+  // A node of 0.10 does not state the time.
+  archivedLines(
+    reader,
+    lines,
+    FIRST_DATE,
+    options,
+    ({ metadata }) => !(Number(metadata['refundedMs']) < fromMs),
+  );
+
+/**
+ * Returns, sorted, those of the lines that have a retired run on `date` or a later date.
+ * @param counts Selects among the errors by which the groups report such a run.
+ */
 export async function archivedLines(
   { tickets, cluster }: ArchiveReader,
   lines: readonly string[],
   date: string,
   options: ReadCallOptions,
+  counts: (retired: RailkvError) => boolean = () => true,
 ): Promise<string[]> {
   const wanted = new Set(lines);
   const routes = await cluster.routes(lines.length > 1 ? undefined : { lines }, options);
@@ -52,9 +73,9 @@ export async function archivedLines(
     try {
       await tickets.run(run, options);
     } catch (error) {
-      const reason = error instanceof RailkvError && error.reason;
-      if (reason === 'RUN_RETIRED') archived.add(run.line);
-      else if (reason !== 'RUN_NOT_FOUND') throw error;
+      if (!(error instanceof RailkvError && ['RUN_RETIRED', 'RUN_NOT_FOUND'].includes(error.reason)))
+        throw error;
+      if (error.reason === 'RUN_RETIRED' && counts(error)) archived.add(run.line);
     }
   });
   return [...archived].sort(compareText);

@@ -11,7 +11,7 @@ import type { ClusterCalls } from '../admin/cluster.js';
 import type { ReadCallOptions } from '../call-options.js';
 import type { RunReads } from '../tickets/run-reads.js';
 import type { Order, RunKey, RunSummary } from '../types/ticket-types.js';
-import { archivedLines } from './archived-lines.js';
+import { archivedLines, linesWithArchivedRefunds } from './archived-lines.js';
 import { CashTally } from './cash-tally.js';
 import type {
   CashPeriod,
@@ -101,17 +101,17 @@ export class ManyRuns {
       const { money } = tally;
       if (money.length > 0) runs.push({ run: summary.run, money });
     });
+    const reader = { tickets: this.tickets, cluster: this.cluster };
+    const archived = await Promise.all([
+      archivedLines(reader, lines, firstDateOnSale(request.fromMs), read),
+      linesWithArchivedRefunds(reader, lines, request.fromMs, read),
+    ]);
     return {
       runs: runs.sort(byRun),
       money: all.money,
       sellers: sellers.sorted.flatMap(([soldBy, { money }]) => (money.length > 0 ? [{ soldBy, money }] : [])),
       undatedOrders: all.undated,
-      archivedLines: await archivedLines(
-        { tickets: this.tickets, cluster: this.cluster },
-        lines,
-        firstDateOnSale(request.fromMs),
-        read,
-      ),
+      archivedLines: [...new Set(archived.flat())].sort(compareText),
     };
   }
 

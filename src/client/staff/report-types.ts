@@ -158,6 +158,6 @@ export interface CashReport {
   readonly sellers: readonly { readonly soldBy: string; readonly money: readonly CashTotals[] }[];
   /** The number of orders with a payment or refund that appears in no cash report, because no change history records its time. */
   readonly undatedOrders: number;
-  /** The lines on which runs that were on sale in the period have been archived. The report is incomplete unless this is empty. */
+  /** The lines with archived runs that were on sale in the period, or that refunded money in it or later. The report is incomplete unless this is empty. */
   readonly archivedLines: readonly string[];
 }

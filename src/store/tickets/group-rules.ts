@@ -92,6 +92,10 @@ const MARKER_OF = {
   refusesBackwardTimes: ROW_LEVEL_33,
   /** An order's history has the length of each delay that it announces. */
   recordsDelayLengths: ROW_LEVEL_33,
+  /** GetOutcome finds a transaction by any of its keys. */
+  settlesByAnyKey: ROW_LEVEL_33,
+  /** A line records when its retired runs last moved money, and a run counts a reversed refund as such a movement. */
+  recordsRetiredRefunds: ROW_LEVEL_33,
 };
 
 export type GroupRules = { readonly [Rule in keyof typeof MARKER_OF]: boolean };

@@ -294,7 +294,9 @@ export class TicketState {
     if (date === '' || date > this.groupLines.retiredUntil(line)) return;
     const index = this.#lines.get(lineBucket(line));
     if (index !== undefined && index.trains.get(train)?.dates.has(date) !== true)
-      throw new RailkvError('RUN_RETIRED', RETIRED_MESSAGE);
+      throw new RailkvError('RUN_RETIRED', RETIRED_MESSAGE, {
+        metadata: { refundedMs: String(this.groupLines.retiredRefundMs(line, this.timeMs)) },
+      });
   }
 
   /**

@@ -20,6 +20,7 @@ import { refuseIfRetired, scheduleSweep } from '../runs/retirement.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
 import type { DecodedCommand } from './command.js';
 import { HANDLERS } from './command-table.js';
+import { addPointers } from './keys/transaction-ids.js';
 import { serveWaitlist } from './links/waiting.js';
 import { refuseOldSender } from './order-commands.js';
 import { recordAnswer, recordedAnswer, recordsOf } from './outcomes.js';
@@ -110,6 +111,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const answer = { requestId, position, ...execute(applying, home, command, kind) };
   const isOrder = command.purchase && !answer.refusal; // the order itself is the record
   if (!command.getOutcome && !isOrder) recordAnswer(applying, records, answer);
+  if (command.kvTxn) addPointers(applying, records, command.kvTxn);
   if (home.kind === 'run') serveWaitlist(at, home.run);
   return answer;
 }

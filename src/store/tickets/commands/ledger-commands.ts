@@ -141,8 +141,9 @@ export function noteMoneyBack(
     (failure === '' ? debt.state === REFUND_FAILED && !(isSame && refund !== '') : isSame);
   const state = failure === '' ? REFUND_DONE : REFUND_FAILED;
   if (!isNew || debt.state === state) return undefined;
+  const isReversal = debt.state === REFUND_DONE && at.state.rules.recordsRetiredRefunds;
   Object.assign(debt, { state, refund, failure });
-  if (state === REFUND_DONE && at.state.rules.recordsRefundTimes) run.noteRefund(at.nowMs);
+  if (isReversal || (state === REFUND_DONE && at.state.rules.recordsRefundTimes)) run.noteRefund(at.nowMs);
   changed(at, run, record, failure === '' ? CHANGES.moneyBack : CHANGES.refundFailed, {
     amount: debt.amount,
   });

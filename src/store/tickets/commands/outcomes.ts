@@ -11,6 +11,7 @@ import { isOrder, keepUntil, type RequestLog, type RequestRecord } from '../requ
 import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
 import { omitsRecords } from './keys/plain-commands.js';
+import { pointedRecord } from './keys/transaction-ids.js';
 
 /**
  * Returns the records among which a request id is found. An id in the generated format is never in the request tree, so the usual sale
@@ -93,7 +94,7 @@ export function getOutcome(at: ApplyingCommand, home: Home, asked: pb.GetOutcome
   const run = home.kind === 'run' ? home.run : undefined;
   const table = recordsOf(at, home, requestId, isOwnId);
   const rowKey = home.row(requestId);
-  const found = table.get(rowKey);
+  const found = table.get(rowKey) ?? (run ? undefined : pointedRecord(at, table, asked.key, requestId));
   const { group, index, caller } = at;
   const askedNotAfterMs = asked.askedNotAfterMs;
   const cannotCome = askedNotAfterMs > 0 && askedNotAfterMs < at.nowMs;

@@ -6,6 +6,7 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
+import { REFUND_MAY_FAIL_MS } from '../../../rules/trains/run-limits.js';
 import type { BucketId, PutRow } from '../../state/bucket.js';
 import { groupLineRow, lineBucket } from '../buckets.js';
 
@@ -15,6 +16,8 @@ interface GroupLine {
   readonly retiredUntil: string;
   /** The highest revision of a removed order, or 0 if the group's own mark covers all of them. */
   readonly removed: number;
+  /** No retired run has moved money after this time. It is 0 if that is unknown. */
+  readonly retiredRefundMs: number;
 }
 
 export class GroupLines {
@@ -22,8 +25,8 @@ export class GroupLines {
   readonly #dirty = new Set<string>();
 
   adoptRow(value: Uint8Array): void {
-    const { line, retiredUntil, removed } = pb.GroupLineRow.decode(value);
-    this.#lines.set(line, { bucket: lineBucket(line), retiredUntil, removed });
+    const { line, retiredUntil, removed, retiredRefundMs } = pb.GroupLineRow.decode(value);
+    this.#lines.set(line, { bucket: lineBucket(line), retiredUntil, removed, retiredRefundMs });
   }
 
   /** The names, sorted. */
@@ -54,12 +57,30 @@ export class GroupLines {
     return this.#lines.get(line)?.retiredUntil ?? '';
   }
 
+  /**
+   * Returns a time after which no retired run of the line has moved money. A run that was retired without that record had its last
+   * refund at least `REFUND_MAY_FAIL_MS` ago.
+   */
+  retiredRefundMs(line: string, nowMs: number): number {
+    const listed = this.#lines.get(line);
+    return listed?.retiredUntil ? listed.retiredRefundMs || nowMs - REFUND_MAY_FAIL_MS : 0;
+  }
+
+  /** Call it before `add` lists the date of the run that is being retired. */
+  noteRetiredRefund(line: string, refundedMs: number, nowMs: number): void {
+    const listed = this.#lines.get(line) ?? fail('a run of a line that is not listed was retired');
+    const retiredRefundMs = Math.max(1, refundedMs, this.retiredRefundMs(line, nowMs));
+    this.#lines.set(line, { ...listed, retiredRefundMs });
+    this.#dirty.add(line);
+  }
+
   /** Lists the line if it is new. @param retiredDate the date of a run that is being retired */
   add(line: string, retiredDate = ''): void {
     if (this.#lines.has(line) && retiredDate <= this.retiredUntil(line)) return;
     this.#lines.set(line, {
       bucket: lineBucket(line),
       retiredUntil: retiredDate,
+      retiredRefundMs: this.#lines.get(line)?.retiredRefundMs ?? 0,
       removed: this.removed(line),
     });
     this.#dirty.add(line);
@@ -73,6 +94,7 @@ export class GroupLines {
     return pb.GroupLineRow.encode({
       line,
       retiredUntil: this.retiredUntil(line),
+      retiredRefundMs: this.#lines.get(line)?.retiredRefundMs || null,
       removed: this.removed(line),
     }).finish();
   }

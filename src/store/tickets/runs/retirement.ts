@@ -81,6 +81,8 @@ function retire(state: TicketState, run: Run): Result {
   const index = state.line(run.line);
   const revision = index.revisions.take(run.train, run.date);
   noteRemovedOrder(state, run.line, Math.max(revision, run.revision));
+  if (state.rules.recordsRetiredRefunds)
+    state.groupLines.noteRetiredRefund(run.line, run.refundedMs, state.timeMs);
   run.retire();
   state.runs.touch(run);
   state.groupLines.add(run.line, run.date);

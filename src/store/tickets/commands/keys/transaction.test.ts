@@ -80,6 +80,39 @@ describe('a transaction', () => {
     expect(group.replica.machine.state.revisions.last).toBe(last);
   });
 
+  describe('with several keys', () => {
+    const transfer = {
+      requestId: 'move',
+      kvTxn: {
+        conditions: [{ key: '{a}frozen', revision: 0 }],
+        success: [put('{a}x', '1'), put('{a}y', '1')],
+      },
+    };
+    const settle = (group: KeyGroup, key: string) =>
+      group.send({ getOutcome: { key, askedRequestId: 'move' } })[0]?.asked;
+
+    it.each(['{a}frozen', '{a}x', '{a}y'])('is settled by %s, also after a restart', (key) => {
+      const group = new KeyGroup();
+      group.send(transfer);
+      group.replica.restart();
+      expect(settle(group, key)?.kv?.txn?.succeeded).toBe(true);
+      expect(settle(group, '{a}other')?.refusal?.reason).toBe('ABANDONED');
+    });
+
+    it.each(['{a}frozen', '{a}y'])('never runs after it was settled by %s', (key) => {
+      const group = new KeyGroup();
+      expect(settle(group, key)?.refusal?.reason).toBe('ABANDONED');
+      expect(group.send(transfer)[0]?.refusal?.reason).toBe('ABANDONED');
+      expect(group.read('{a}x')).toBeUndefined();
+    });
+
+    it('leaves its request id free for a command on a further key', () => {
+      const group = new KeyGroup();
+      group.send(transfer, { requestId: 'move', ...oldPut('{a}x', '2') });
+      expect(group.read('{a}x')?.value).toBe('2');
+    });
+  });
+
   it('runs once for a request id, also after a restart', () => {
     const group = new KeyGroup();
     const command = { requestId: 'once', kvTxn: { success: [{ key: 'n', add: { by: 1 } }] } };

@@ -2,6 +2,7 @@
  * The KvTxn command. The key tree has no rollback, so the operations run on a draft of their keys, and the draft is written only if
  * none of them was rejected. proto/kv-txn.ts has the limits and the validation.
  */
+
 import { fail } from '../../../../env/invariant.js';
 import { pb } from '../../../../proto/index.js';
 import { TXN_BYTES_MAX, tagOf, txnKeys } from '../../../../proto/kv-txn.js';
@@ -17,9 +18,10 @@ import {
   withoutWaiter,
   withWaiter,
 } from '../../keys/lock-queue.js';
-import { type Result, refuseWith } from '../../refusals.js';
+import { type Result, refuse, refuseWith } from '../../refusals.js';
 import type { ApplyingCommand } from '../applying.js';
 import { integerOf, refuseWhileMigrating } from './plain-commands.js';
+import { isAbandoned } from './transaction-ids.js';
 
 /** A key as the operations so far have left it. */
 interface Draft {
@@ -42,6 +44,7 @@ export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn): Resul
   const refused = refuseWhileMigrating(at) ?? refuseDividedTag(at, txn);
   if (refused !== undefined) return refused;
   if (!(keys instanceof TreeStore)) fail('a group counts revisions but has no key tree');
+  if (isAbandoned(at, keys, txn)) return refuse('ABANDONED');
   const drafts = new Map<string, Draft>();
   const draftOf = (key: string | null | undefined): Draft => {
     let draft = drafts.get(key ?? '');
