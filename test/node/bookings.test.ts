@@ -6,7 +6,7 @@ import { silentLogger } from '../../src/env/env.js';
 import { pb } from '../../src/proto/index.js';
 import { readTemplates } from '../../src/railway/services/main/template-files.js';
 import { Notifications } from '../../src/railway/services/notifications/notifications.js';
-import { flatFares } from '../sim/order-services.js';
+import { ALICE, flatFares } from '../sim/order-services.js';
 import {
   type BookingOffice,
   buyerOf,
@@ -359,6 +359,19 @@ describe('a broken connection', () => {
 describe('a ticket change', () => {
   const bought = (office: BookingOffice): Promise<PlacedOrder> =>
     office.paid(office.orders.place({ ...ride('G1', 0, 2), passengers: ['ann', 'bob'] }));
+
+  scene('is refused with that cause if railkv did not take the payment', async (office) => {
+    const { reference } = await office.operator.tickets.buy({
+      ...ride('G1', 0, 2),
+      passengers: ['ann'],
+      buyer: ALICE.id,
+      noPrice: true,
+      external: { reference: 'booking-7', amount: 20_000, currency: 'CNY' },
+    });
+    await expect(office.orders.quoteChange(reference, ride('D1', 0, 1))).rejects.toThrow(
+      'railkv did not take the payment',
+    );
+  });
 
   scene(
     'to a cheaper train refunds the difference less the fees, once',

@@ -1,7 +1,7 @@
 /** Plans journeys with changes by the timetable, and by the seats if the caller knows them. It builds the index of a date when the date is first searched. */
 
 import { LRUCache } from 'lru-cache';
-import { invalidArgument } from '../../../client/arguments.js';
+import { invalidArgument } from '../../../client/arguments/values.js';
 import type { UnansweredLine } from '../../../client/index.js';
 import type { Plan } from '../../../client/itineraries/leg-check.js';
 import { mapPacked } from '../../../env/map-packed.js';

@@ -173,6 +173,11 @@ export class TicketChanges {
     const { rules } = tariff;
     const old = await railkv.tickets.order(change.reference, { ...call, buyer, read: 'linearizable' });
     const passengers = changeable(old, change.passengerIds);
+    if (old.money === undefined)
+      throw invalid(
+        'reference',
+        `railkv did not take the payment for order ${old.reference}, so it cannot price a change: refund the order where it was sold, and buy new tickets`,
+      );
     if (rules.freeNeedsPaying) checkPayingPassengerStays(old, passengers);
     const intent = withPassengers(train, old, passengers, change);
     checkDiffers(old, intent);
