@@ -85,6 +85,11 @@ describe('the command line', () => {
     expect((await runWith(['group', 'help', 'why'])).stdout).toContain('Usage: railkv group why');
   });
 
+  it('exits 2 instead of dropping the first value of a repeated option', async () => {
+    const ran = await runWith(['kv', 'scan', '--limit', '1', '--limit', '2']);
+    expect([ran.code, ran.stderr]).toEqual([EXIT.usage, expect.stringContaining('is given twice')]);
+  });
+
   it('exits 2 when a needed option is missing', async () => {
     expect(await runWith(['query', '--from', 'a'])).toMatchObject({
       code: EXIT.usage,

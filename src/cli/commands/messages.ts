@@ -1,7 +1,9 @@
 /** `railkv messages`: lists the notifications sent to buyers, and resends failed ones. */
+
 import type { Command } from '@commander-js/extra-typings';
 import type { OrderMessage } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { escapeControls } from '../../text/escape.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
@@ -86,7 +88,9 @@ function addResend(parent: Command, cli: Cli): void {
 }
 
 const resultLine = ({ id, state, failure }: OrderMessage): string =>
-  state === 'told' ? `notified  ${id}\n` : `not notified  ${id}  ${failure ?? DELIVERY_STATES[state]}\n`;
+  state === 'told'
+    ? `notified  ${id}\n`
+    : `not notified  ${id}  ${escapeControls(failure ?? DELIVERY_STATES[state])}\n`;
 
 async function resendAll(invocation: Invocation): Promise<Result> {
   const { call, terminal } = invocation;
@@ -122,7 +126,8 @@ function listed(
   const [first] = givenUp;
   const waiting = messages.find(({ state, failure }) => state === 'waiting' && failure !== undefined);
   const hasWhy = first !== undefined || waiting !== undefined;
-  const waitFor = waiting && `, ${messages.length - givenUp.length} waiting: ${waiting.failure}`;
+  const waitFor =
+    waiting && `, ${messages.length - givenUp.length} waiting: ${escapeControls(waiting.failure ?? '')}`;
   return {
     human:
       messages.length === 0

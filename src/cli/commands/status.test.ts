@@ -89,6 +89,12 @@ describe('the nodes in railkv status', () => {
     expect(ran.stdout).not.toMatch(/maintenance|operator/);
   });
 
+  it("keep an operator's reason on its own line", async () => {
+    const maintenance = { on: true, reason: 'racks\nproblem: forged', caller: 'ops' };
+    const ran = await runWith(['status'], clusterOf({ nodes: {}, maintenance }));
+    expect(ran.stdout).toContain('(racks\\nproblem: forged, by ops)');
+  });
+
   it('are not suggested for a restart while they are being decommissioned', async () => {
     const nodes = { n3: { node: { state: 2, health: 2 }, leftToMove: 3 } };
     const ran = await runWith(['status'], clusterOf({ nodes, silent: ['n3'] }));

@@ -1,6 +1,8 @@
 /** Formats an order's history: its changes, payments and notifications, with their times. */
+
 import { formatAmount, type OrderMessage } from '../../client/index.js';
 import type { OrderView } from '../../railway/sales/order-view.js';
+import { escapeControls } from '../../text/escape.js';
 import { isoIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
@@ -22,6 +24,7 @@ export function renderHistory(
       const message = messages.find((each) => each.revision === revision);
       const delivery = message === undefined ? '' : `  ${colours.dim(deliveryText(message))}`;
       return `  ${timeOf(fromZone, atMs)}  ${kind}${money}${delay}${whose}${why}${delivery}\n`;
+      return `  ${timeOf(fromZone, atMs)}  ${kind}${money}${whose}${reason === undefined ? '' : `  (${escapeControls(reason)})`}${delivery}\n`;
     })
     .join('');
 }
@@ -38,7 +41,9 @@ export const DELIVERY_STATES: Readonly<Record<OrderMessage['state'], string>> = 
 
 function deliveryText({ state, failure }: OrderMessage): string {
   if (state === 'waiting') return 'not notified yet';
-  return state === 'given up' ? `not notified: ${failure ?? 'given up'}` : DELIVERY_STATES[state];
+  return state === 'given up'
+    ? `not notified: ${escapeControls(failure ?? 'given up')}`
+    : DELIVERY_STATES[state];
 }
 
 /** Returns the JSON fields `money` and `changes`, for orders that have a price or a change history. */

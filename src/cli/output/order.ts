@@ -12,6 +12,7 @@ import { daysBetween } from '../../rules/dates.js';
 import { payerLink } from '../../rules/orders/order-links.js';
 import { DIRECT } from '../../rules/orders/sellers.js';
 import { labelsOf } from '../../rules/trains/stop-labels.js';
+import { escapeControls } from '../../text/escape.js';
 import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
@@ -260,7 +261,7 @@ function refundLines({ refunds }: OrderView): readonly string[] {
       state === 'failed' && note !== undefined
         ? ['settled by the railway', note]
         : [REFUND_STATES[state], failure];
-    return `${formatAmount(amount, currency)} ${what}${why === undefined ? '' : `: ${why}`}`;
+    return `${formatAmount(amount, currency)} ${what}${why === undefined ? '' : `: ${escapeControls(why)}`}`;
   });
 }
 

@@ -10,6 +10,7 @@ import { labelOf } from '../../../ops/launch/node/join-request.js';
 import { ignoreRefusal } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
+import { escapeControls } from '../../../text/escape.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { addExamples, type Cli } from '../../cli.js';
@@ -55,11 +56,13 @@ async function listNodes(invocation: Invocation, values: OptionsOf<typeof addLis
   const maintenance = listed.settings?.maintenance;
   const aside = [
     maintenance?.on
-      ? `${colours.yellow('maintenance')}${maintenance.reason ? ` (${maintenance.reason})` : ''}: nothing is moved; railkv maintenance off ends it\n`
+      ? `${colours.yellow('maintenance')}${maintenance.reason ? ` (${escapeControls(maintenance.reason)})` : ''}: nothing is moved; railkv maintenance off ends it\n`
       : '',
     describeRunningOperators(running.operators.length, running.more),
     listed.hearing?.waitsFor ? `${colours.yellow('wait:')} ${listed.hearing.waitsFor}\n` : '',
-    ...nodes.flatMap(({ node, notes }) => (notes ?? []).map((note) => `${node?.nodeId ?? ''}: ${note}\n`)),
+    ...nodes.flatMap(({ node, notes }) =>
+      (notes ?? []).map((note) => `${node?.nodeId ?? ''}: ${escapeControls(note)}\n`),
+    ),
   ].join('');
   return {
     human: renderNodes(nodes, statuses, invocation),

@@ -1,10 +1,12 @@
 /** `railkv payments`: lists pending and failed payment tasks (refunds, and payments to close), and retries failed refunds. */
+
 import type { Command } from '@commander-js/extra-typings';
 import { formatAmount } from '../../../client/currency.js';
 import type { OutboxList, OutboxTask, RefundRecord } from '../../../client/index.js';
 import { readTaskErrors } from '../../../client/orders/task-error-records.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { legShares, payerLink } from '../../../rules/orders/order-links.js';
+import { escapeControls } from '../../../text/escape.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -84,7 +86,7 @@ function addRetry(parent: Command, cli: Cli): void {
       const failed = debts.find(({ state, note }) => state === 'failed' && note === undefined);
       return {
         human: failed
-          ? `failed again  ${reference}  ${failed.failure ?? ''}\n`
+          ? `failed again  ${reference}  ${escapeControls(failed.failure ?? '')}\n`
           : `refund in progress  ${reference}\n`,
         json: { reference, debts: debts.map((debt) => ({ ...debt })) },
         ...(failed && { exitCode: EXIT.refused }),

@@ -13,6 +13,7 @@ import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tall
 import { RESOLVE_AMBIGUITY } from '../../../rules/trains/ambiguous-trains.js';
 import { SEPARATE_COACHES } from '../../../rules/trains/shared-seats.js';
 import { IMPORT_REASON } from '../../../rules/trains/source-record.js';
+import { escapeControls } from '../../../text/escape.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Json } from '../../output/json.js';
@@ -94,7 +95,10 @@ function renderList(heading: string, items: readonly string[]): string {
 export const renderRefusals = ({ refused }: Tally): string =>
   [...refused.values()]
     .sort((a, b) => b.count - a.count)
-    .map((each) => `  refused ${each.count}: ${each.message} (${each.reason}), for example ${each.example}\n`)
+    .map(
+      (each) =>
+        `  refused ${each.count}: ${escapeControls(each.message)} (${each.reason}), for example ${escapeControls(each.example)}\n`,
+    )
     .join('');
 
 export const renderAddedToRooms = ({ addedToRooms }: Tally): string =>

@@ -4,6 +4,7 @@ import { formatFinding, sampleOf } from '../../../railway/timetable/finding.js';
 import { groupBy } from '../../../railway/timetable/group-by.js';
 import { layoutAdvice } from '../../../railway/timetable/layout/layout-file.js';
 import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
+import { escapeControls } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import type { Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
@@ -23,7 +24,7 @@ export function renderOutline(plan: TimetablePlan): string {
       example === undefined
         ? ''
         : `, for example ${example.line} ${example.train} ${example.date} (${example.file}:${example.fileLine}): ${example.message}`;
-    return `  left out ${count}: ${reason}${where}\n`;
+    return `  left out ${count}: ${escapeControls(`${reason}${where}`)}\n`;
   });
   const findings = sampleOf(plan.findings, FINDINGS_SHOWN).map(
     (finding) => `  ${finding.severity}: ${formatFinding(finding)}\n`,
