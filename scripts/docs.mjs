@@ -1,9 +1,11 @@
 // Generates docs/reference/ from the commands and from the doc comments of the SDK and the proto files, and docs/openapi.json from the
-// HTTP API's schemas. With --check it writes nothing, and fails if the committed pages are out of date.
+// HTTP API's schemas. It also generates the table with which the SDK checks its arguments. With --check it writes nothing, and fails if
+// a committed file is out of date.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { callSignatures } from './docs/call-signatures.mjs';
 import { cliReference } from './docs/cli-reference.mjs';
 import { grpcReference } from './docs/grpc-reference.mjs';
 import { openApiReference } from './docs/openapi-reference.mjs';
@@ -19,6 +21,7 @@ const pages = {
   'docs/reference/sdk.md': NOTICE + (await sdkReference(root)),
   'docs/reference/grpc.md': NOTICE + grpcReference(root),
   'docs/openapi.json': await openApiReference(root),
+  'src/client/arguments/signatures.generated.ts': callSignatures(root),
 };
 
 for (const [name, text] of Object.entries(pages)) {

@@ -1,7 +1,7 @@
 /** Connects the CLI to the real process: its arguments, streams and exit code. */
 
 import { userInfo } from 'node:os';
-import { connect } from '../client/index.js';
+import { connectGrpc } from '../client/grpc/connect.js';
 import { PRIVATE_UMASK } from '../env/private-files.js';
 import { versionAt } from '../ops/launch/package-root.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
@@ -32,7 +32,7 @@ export async function runThisProcess(main: string): Promise<void> {
   const words = process.argv.slice(2);
   const host = {
     terminal: processTerminal(),
-    connect,
+    connect: connectGrpc,
     defaultCaller,
     // Node replaces each byte that is not UTF-8 with U+FFFD, so two different keys could otherwise become the same key.
     garbled: words.find((word) => word.includes('\ufffd')),

@@ -28,7 +28,8 @@ import type { Tickets } from './tickets/tickets.js';
  * - UNKNOWN or INTERNAL: a write may or may not have run. Repeat it with the same request id, or pass `metadata.reference` (or
  *   `metadata.key` and `metadata.requestId`) to `settle`.
  * - INVALID_REQUEST, MESSAGE_TOO_LARGE, UNAUTHENTICATED, TOKEN_EXPIRED, TLS_REQUIRED, PERMISSION_DENIED or WRONG_CLUSTER: change the request,
- *   the credentials or the seeds.
+ *   the credentials or the seeds. An unknown option, a value of a wrong type or a surplus argument is an INVALID_REQUEST. An object that
+ *   railkv has returned, such as an offer or a quote, may keep its further fields.
  * - VERSION_TOO_OLD or NOT_IMPLEMENTED: the call needs a newer cluster. Finish the upgrade.
  *
  * A call that takes a `requestId` can also fail with REQUEST_ID_REUSED, REQUEST_EXPIRED, NOT_AFTER_TOO_FAR or ABANDONED.

@@ -11,6 +11,13 @@ export interface CallMetadata {
   readonly caller: string;
   /** The expected cluster id. A node of another cluster rejects the call with WRONG_CLUSTER. */
   readonly cluster?: string;
+  /** The credentials with which a stream opens. Defaults to the present ones. */
+  readonly credentials?: Credentials;
+}
+
+/** One version of a client's token and certificate. */
+export interface Credentials {
+  readonly token?: string | undefined;
 }
 
 export interface Attempt {
@@ -41,10 +48,13 @@ export interface StreamEvents<Response> {
 }
 
 export interface ClientTransport {
-  /** True if consecutive calls may belong to different callers, because the application supplies a token for each call. */
+  /** True if consecutive calls may belong to different callers, so that a stream would often serve only one. */
   readonly callersVary?: boolean;
   /** If set, a change feed reads at most this many pages of its backlog concurrently, instead of the default. */
   readonly backlogReadsMax?: number | undefined;
+
+  /** Returns the same object for as long as the token and the certificate stay the same. */
+  credentials?(): Credentials | undefined;
 
   /** Whether the transport knows a node to be slow. A client that serves only one call cannot measure that itself. */
   isSlow?(address: string): boolean;

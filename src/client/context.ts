@@ -5,6 +5,7 @@ import { CALLER_SHAPE } from '../proto/principal.js';
 import type { CallOptions } from './call-options.js';
 import type { CallMetadata, ClientTransport } from './client-transport.js';
 import { Backlog } from './delivery/backlog.js';
+import { IN_FLIGHT_MAX } from './delivery/in-flight.js';
 import { Queries } from './delivery/queries.js';
 import { RetryBudget } from './delivery/retry-budget.js';
 import { Lifetime } from './lifetime.js';
@@ -30,7 +31,10 @@ export class ClientContext {
   readonly leaders: Leaders;
   readonly paths: LeaderPaths;
   readonly queries: Queries;
-  /** Carries the reads that wait for a change. They have their own streams, because they would fill those of other queries. */
+  /**
+   * Carries the reads that wait for a change. They have their own streams, because they would fill those of other queries. None waits
+   * for a place on a stream, because it would miss changes meanwhile. The node limits their number.
+   */
   readonly polls: Queries;
   readonly #commandTimeoutMs: number;
   readonly readTimeoutMs: number;
@@ -54,7 +58,7 @@ export class ClientContext {
     this.leaders = new Leaders(this.directory, routes);
     this.paths = new LeaderPaths(transport, this.directory, routes);
     this.queries = new Queries(transport, env.clock, () => this.metadata);
-    this.polls = new Queries(transport, env.clock, () => this.metadata);
+    this.polls = new Queries(transport, env.clock, () => this.metadata, IN_FLIGHT_MAX);
     this.#commandTimeoutMs = options.commandTimeoutMs ?? COMMAND_TIMEOUT_MS;
     this.readTimeoutMs = options.readTimeoutMs ?? READ_TIMEOUT_MS;
     const { caller, cluster } = options;

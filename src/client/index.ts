@@ -1,11 +1,10 @@
 /** The entry point of the SDK, which applications import as `railkv/client`. */
 import type { RailkvClient } from './api.js';
-import { connectOver } from './connect.js';
-import { GrpcTransport } from './grpc/grpc-transport.js';
-import { nodeEnv } from './grpc/node-env.js';
-import { traced } from './grpc/tracing.js';
+import { guarded } from './arguments/guard.js';
+import { argumentError } from './arguments/shape.js';
+import { SIGNATURES } from './arguments/signatures.generated.js';
+import { connectGrpc } from './grpc/connect.js';
 import type { ConnectOptions, SecurityOptions } from './options.js';
-import { TranslatingTransport } from './routing/translating-transport.js';
 
 export type { CertificateInUse, CredentialFinding, CredentialReport } from '../env/credential-report.js';
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
@@ -21,6 +20,7 @@ export {
 export { documentEnding, normalizeDocument } from '../rules/orders/passenger-document.js';
 export { passStanding } from '../rules/orders/room-pass.js';
 export { roomOfRun } from '../rules/orders/rooms.js';
+export type { SourceChange } from '../rules/trains/source-record.js';
 export type * from './admin/change-group-types.js';
 export type * from './admin/operations-api.js';
 export type * from './admin/status-types.js';
@@ -63,9 +63,9 @@ export type * from './types/ticket-types.js';
  * @throws RailkvError UNREACHABLE if no seed responds within `readTimeoutMs`; WRONG_CLUSTER, UNAUTHENTICATED, TOKEN_EXPIRED or
  *   TLS_REQUIRED; INVALID_REQUEST if the certificates are invalid or a token is given without TLS.
  */
-export async function connect(options: ConnectOptions & SecurityOptions): Promise<RailkvClient> {
-  const env = nodeEnv();
-  const transport = new TranslatingTransport(new GrpcTransport(options), env.clock, options);
-  return traced(await connectOver(transport, env, options));
+export async function connect(options: ConnectOptions & SecurityOptions): Promise<RailkvClient>;
+export async function connect(...args: [ConnectOptions & SecurityOptions]): Promise<RailkvClient> {
+  const error = argumentError('connect', SIGNATURES['connect']!, args);
+  if (error !== undefined) throw error;
+  return await connectGrpc(args[0], guarded);
 }
-export type { SourceChange } from '../rules/trains/source-record.js';

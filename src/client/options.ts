@@ -36,10 +36,7 @@ export interface ConnectOptions {
 }
 
 /** The parts of the environment the SDK needs; the simulator passes its own. */
-export interface ClientEnv extends Pick<Env, 'clock' | 'random' | 'log'> {
-  /** Reports a probable mistake in the application's code to its developer. */
-  readonly warn?: (message: string) => void;
-}
+export type ClientEnv = Pick<Env, 'clock' | 'random' | 'log'>;
 
 /** TLS certificates and keys, in PEM format. With `key` and `certificate`, the client authenticates by mutual TLS. */
 export interface TlsOptions {

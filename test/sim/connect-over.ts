@@ -50,9 +50,5 @@ export function dial(cluster: Cluster, caller: string, options: DialOptions = {}
   const transport = services
     ? new ServicesTransport(cluster, { id: caller, role }, services)
     : new SimClientTransport(cluster);
-  // The simulated services use such a client too, and a real process would print the warning to its operator.
-  const warn = (message: string): void => {
-    if (message.includes('unknown option')) throw new Error(message);
-  };
-  return connectOver(transport, { ...env, warn }, { seeds, caller });
+  return connectOver(transport, env, { seeds, caller });
 }

@@ -17,14 +17,15 @@ export function renderHistory(
 ): string {
   return changes
     .map(({ revision, kind, atMs, amount, currency, passengers, reason, delayS, staffNote }) => {
-      const why = [reason, staffNote].map((text) => (text === undefined ? '' : `  (${text})`)).join('');
+      const why = [reason, staffNote]
+        .map((text) => (text === undefined ? '' : `  (${escapeControls(text)})`))
+        .join('');
       const delay = delayS === undefined ? '' : `  ${Math.floor(delayS / 60)} min late`;
       const money = amount === undefined ? '' : `  ${formatAmount(amount, currency)}`;
       const whose = passengers === undefined ? '' : `  of ${passengers.join(', ')}`;
       const message = messages.find((each) => each.revision === revision);
       const delivery = message === undefined ? '' : `  ${colours.dim(deliveryText(message))}`;
       return `  ${timeOf(fromZone, atMs)}  ${kind}${money}${delay}${whose}${why}${delivery}\n`;
-      return `  ${timeOf(fromZone, atMs)}  ${kind}${money}${whose}${reason === undefined ? '' : `  (${escapeControls(reason)})`}${delivery}\n`;
     })
     .join('');
 }

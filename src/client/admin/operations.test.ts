@@ -3,19 +3,19 @@ import { PLACEMENT } from '../../proto/services.js';
 import { testClient } from '../testing/test-client.js';
 
 test('a change with an unknown name at any depth is refused before it is sent', async () => {
-  const { cluster, railkv, run } = await testClient();
+  const { cluster, application, run } = await testClient();
   let sent = 0;
   cluster.answer(PLACEMENT.setSettings, ({ settings }) => {
     sent += 1;
     return { settings: settings ?? {} };
   });
-  const change = (settings: object) => run(railkv.operations.setSettings(settings));
+  const change = (settings: object) => run(application.operations.setSettings(settings));
   for (const [settings, message] of [
-    [{ downAfter: 60_000 }, /settings\.downAfter is not a setting.*downAfterMs/],
-    [{ downAfter: 60_000, arrivingMax: 2 }, /settings\.downAfter is not a setting/],
-    [{ trustedAgencies: { name: ['north'] } }, /settings\.trustedAgencies\.name is not a setting.*names/],
-    [{ maintenance: { on: true, repair: true } }, /settings\.maintenance\.repair is not a setting/],
-    [{ toString: 1 }, /settings\.toString is not a setting/],
+    [{ downAfter: 60_000 }, /settings\.downAfter is unknown.*downAfterMs/],
+    [{ downAfter: 60_000, arrivingMax: 2 }, /settings\.downAfter is unknown/],
+    [{ trustedAgencies: { name: ['north'] } }, /settings\.trustedAgencies\.name is unknown.*names/],
+    [{ maintenance: { on: true, repair: true } }, /settings\.maintenance\.repair is unknown/],
+    [{ toString: 1 }, /settings\.toString is unknown/],
     [{ trustedAgencies: ['north'] }, /settings\.trustedAgencies/],
     [{ backup: true }, /settings\.backup/],
   ] as const)

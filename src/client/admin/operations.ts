@@ -6,7 +6,6 @@ import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
 import type { JoiningNode, NodeChangeOptions, PlacementOperator } from './operations-api.js';
-import { checkSettingNames } from './setting-names.js';
 
 export class Operations {
   /** @internal */
@@ -184,13 +183,12 @@ export class Operations {
 
   /**
    * Changes the placement settings. Omitted fields keep their values.
-   * @throws RailkvError INVALID_REQUEST, also if a name at any depth is unknown.
+   * @throws RailkvError INVALID_REQUEST.
    */
   async setSettings(
     settings: pb.PlacementSettings.$Properties,
     options: CallOptions = {},
   ): Promise<pb.PlacementSettings.$Properties> {
-    checkSettingNames(settings);
     return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
   }
 

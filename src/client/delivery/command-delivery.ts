@@ -20,6 +20,7 @@ import type { Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
 import { Command, type CommandIdentity } from './command.js';
 import { type CommandAttempt, CommandStream } from './command-stream.js';
+import { StreamPool } from './stream-pool.js';
 import { refusalError, unknownError } from './unknown-outcome.js';
 
 /** A leader that does not respond within this time is presumed dead, and the same bytes are sent to the next leader. */
@@ -44,13 +45,20 @@ interface AttemptCallbacks {
 }
 
 export class CommandDelivery {
-  readonly #streams = new Map<string, CommandStream>();
+  readonly #streams: StreamPool<CommandStream>;
 
   constructor(
     readonly context: ClientContext,
     readonly router: Router,
     readonly session: Session,
-  ) {}
+  ) {
+    const { transport, env } = context;
+    this.#streams = new StreamPool(
+      transport,
+      () => context.metadata,
+      (address, metadata) => new CommandStream(transport, env.clock, address, metadata),
+    );
+  }
 
   /**
    * Sends the command until its outcome is certain or the deadline passes.
@@ -164,17 +172,11 @@ export class CommandDelivery {
   }
 
   close(): void {
-    for (const stream of this.#streams.values()) stream.close();
-    this.#streams.clear();
+    this.#streams.close();
   }
 
   streamTo(address: string): CommandStream {
-    const known = this.#streams.get(address);
-    if (known !== undefined) return known;
-    const { transport, env } = this.context;
-    const stream = new CommandStream(transport, env.clock, address, () => this.context.metadata);
-    this.#streams.set(address, stream);
-    return stream;
+    return this.#streams.to(address);
   }
 
   #send(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {

@@ -1,26 +1,38 @@
 /** Sends unary queries over the shared stream to a node once that is worth opening, and as individual calls otherwise. */
+
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { type Method, PERSONAL_QUERIES, QUERIES, TICKETS } from '../../proto/services.js';
 import type { Attempt, CallMetadata, ClientTransport } from '../client-transport.js';
 import { CallStream } from './call-stream.js';
 import { hasStaleCredentials } from './shared-stream.js';
+import { StreamPool } from './stream-pool.js';
 
 /** With this many unary calls in progress, a node's stream is opened before the node's first response, because a unary call costs far more. */
 export const UNARY_CALLS_MAX = 64;
 
 export class Queries {
-  /** The streams, by the address of their node. */
-  readonly #streams = new Map<string, CallStream>();
+  readonly #streams: StreamPool<CallStream>;
+  /** The addresses whose queries are sent over a stream. */
+  readonly #streamed = new Set<string>();
   /** The addresses to which the transport cannot open the stream, such as that of a typed call inside a node. */
   readonly #lacking = new Set<string>();
   #unaryCalls = 0;
 
+  /** @param requestsMax See `StreamPool`. */
   constructor(
     private readonly transport: ClientTransport,
     private readonly clock: Clock,
-    private readonly metadata: () => CallMetadata,
-  ) {}
+    metadata: () => CallMetadata,
+    requestsMax?: number,
+  ) {
+    this.#streams = new StreamPool(
+      transport,
+      metadata,
+      (address, own) => new CallStream(TICKETS.queryStream, transport, clock, address, own),
+      requestsMax,
+    );
+  }
 
   /** @throws The same errors as `ClientTransport.unary`. */
   async ask<Q, DQ extends Q, R, DR extends R>(
@@ -31,8 +43,7 @@ export class Queries {
   ): Promise<DR> {
     if (!this.#mayShare(method.path)) return this.transport.unary(address, method, request, attempt);
     if (this.#unaryCalls >= UNARY_CALLS_MAX) this.useStream(address);
-    const stream = this.#streams.get(address);
-    if (stream === undefined) {
+    if (!this.#streamed.has(address)) {
       this.#unaryCalls += 1;
       try {
         return await this.transport.unary(address, method, request, attempt);
@@ -42,11 +53,11 @@ export class Queries {
     }
     const endMs = this.clock.monotonicMs() + attempt.timeoutMs;
     try {
-      return await stream.call(method, request, attempt);
+      return await this.#streams.to(address).call(method, request, attempt);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason === 'NOT_IMPLEMENTED') {
-        this.#streams.delete(address);
+        this.#streamed.delete(address);
         this.#lacking.add(address);
       } else if (!hasStaleCredentials(error)) throw error; // A unary call presents a fresh token.
     }
@@ -64,13 +75,11 @@ export class Queries {
 
   /** Sends the further queries for this address over a stream. A client that makes a single call does not open one. */
   useStream(address: string): void {
-    if (this.#streams.has(address) || this.#lacking.has(address)) return;
-    const { transport, clock, metadata } = this;
-    this.#streams.set(address, new CallStream(TICKETS.queryStream, transport, clock, address, metadata));
+    if (!this.#lacking.has(address)) this.#streamed.add(address);
   }
 
   close(): void {
-    for (const stream of this.#streams.values()) stream.close();
-    this.#streams.clear();
+    this.#streams.close();
+    this.#streamed.clear();
   }
 }

@@ -81,6 +81,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   #inFlight = new InFlight<Request>();
   #batchBytesMax = BATCH_BYTES_MAX;
   #flushDue = false;
+  #idleMs = IDLE_MS;
   #lastResponseMs = 0;
   #expiry: { readonly atMs: number; readonly timer: Timer } | undefined;
 
@@ -130,6 +131,17 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
    */
   protected abstract unanswered(why: string, cause?: RailkvError): RailkvError;
 
+  /** The number of requests that are queued or in flight. */
+  get requests(): number {
+    return this.#waiting.length + this.#inFlight.size;
+  }
+
+  /** Ends the stream as soon as it has no requests, because it will get no more. */
+  retire(): void {
+    this.#idleMs = 0;
+    if (this.requests === 0) this.#closeIfIdle(this.clock.monotonicMs());
+  }
+
   submit(request: Request): void {
     this.#waiting.push(request);
     this.#expireBy(request.expiresMs);
@@ -150,7 +162,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   /** Closes the stream and fails all queued and in-flight requests. */
   close(): void {
     // A node closes a client after each typed call, and the stack traces of unused errors would be a twentieth of that call's cost.
-    if (this.#inFlight.all().length + this.#waiting.length === 0) this.#reset();
+    if (this.requests === 0) this.#reset();
     else this.#failAll(new RailkvError('SHUTTING_DOWN', 'this client was closed'));
   }
 
@@ -213,14 +225,14 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
       if (request !== undefined) this.deliverResponse(request, answer); // Otherwise it was withdrawn or has expired.
     }
     if (this.#waiting.length > 0) this.#flushSoon();
-    else if (this.#inFlight.size === 0) this.#expireBy(this.#lastResponseMs + IDLE_MS);
+    else if (this.#inFlight.size === 0) this.#expireBy(this.#lastResponseMs + this.#idleMs);
   }
 
   /** Closes the stream once it has been idle for IDLE_MS. Called only when no request is queued or in flight. */
   #closeIfIdle(nowMs: number): void {
     const state = this.#state;
     if (state.name === 'closed') return;
-    if (state.name === 'opening' || nowMs < this.#lastResponseMs + IDLE_MS) {
+    if (state.name === 'opening' || nowMs < this.#lastResponseMs + this.#idleMs) {
       this.#expireBy(nowMs + IDLE_MS);
       return;
     }

@@ -5,7 +5,7 @@ import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, SPACE_LINES } from '../../proto/keys.js';
 import { CHANGES } from '../../proto/services.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
-import { checkList, checkString, invalidArgument, OptionChecker } from '../arguments.js';
+import { invalidArgument } from '../arguments/values.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Reads } from '../delivery/reads.js';
@@ -17,18 +17,10 @@ import { type PageCall, type PageRequest, Subscription } from './subscription.js
 /** A replica whose data is older is probably cut off from its group, and would report no changes for as long as that lasts. */
 const REPLICA_AGE_MS_MAX = 5_000;
 
-export const FEED_OPTIONS = {
-  cursor: 'string',
-  skipExisting: 'boolean',
-  follow: 'boolean',
-  onError: 'function',
-} as const;
-
 const isEmpty = (page: pb.ChangesResponse): boolean =>
   page.keys.length + page.runs.length + page.orders.length + page.rest.length === 0 && !page.more;
 
 export class Feeds {
-  readonly #options: OptionChecker;
   /** Watches of the same keys wait with one request. They get the same cursor from it, so they share the next request too. */
   readonly #waits = new SingleFlight<string, pb.ChangesResponse>();
 
@@ -36,9 +28,7 @@ export class Feeds {
     private readonly context: ClientContext,
     private readonly placement: Placement,
     private readonly reads: Reads,
-  ) {
-    this.#options = new OptionChecker(context.env);
-  }
+  ) {}
 
   /** Follows the runs or the orders of railway lines. */
   async *ofLines<Change>(
@@ -46,12 +36,10 @@ export class Feeds {
     options: LineFeedOptions,
     changesOf: (page: pb.ChangesResponse) => readonly Change[],
   ): AsyncGenerator<ChangeBatch<Change>, void, undefined> {
-    const call = kind === 'runs' ? 'tickets.changes' : 'staff.changes';
-    this.#options.check(call, options, { ...FEED_OPTIONS, lines: 'object' });
     const ranges =
       options.lines &&
-      [...new Set(checkList(options.lines, 'lines'))]
-        .map((line) => lineKey(checkString(line, 'a line')))
+      [...new Set(options.lines)]
+        .map((line) => lineKey(line))
         .sort(compareKeys)
         .map((start) => ({ start, end: prefixEnd(start) }));
     if (ranges?.length === 0) throw invalidArgument('lines', 'lines is empty: omit it to follow all lines');

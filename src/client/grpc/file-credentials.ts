@@ -37,14 +37,14 @@ export class FileCredentials {
         () =>
           new TlsFiles({ ca, own, usages: ['client'], optional, read: readAscii, nowMs: () => Date.now() }),
       );
-      this.tls = this.#followTls(this.#tlsFiles);
+      this.tls = oncePerTurn(this.#followTls(this.#tlsFiles));
     }
     if (token !== undefined) {
       const file = opened(() => followToken(token));
-      this.token = () => {
+      this.token = oncePerTurn(() => {
         this.#reportAll([file.reload()]);
         return file.value;
-      };
+      });
     }
   }
 
@@ -105,6 +105,19 @@ function opened<Files>(open: () => Files): Files {
 }
 
 /** Returns absolute paths, because the process may change its working directory. */
+/** Every request asks for the credentials. Those that begin in one turn of the event loop share one look at the files. */
+function oncePerTurn<T>(read: () => T): () => T {
+  let known: { readonly value: T } | undefined;
+  return () => {
+    if (known !== undefined) return known.value;
+    known = { value: read() };
+    setImmediate(() => {
+      known = undefined;
+    }).unref();
+    return known.value;
+  };
+}
+
 function checkedPaths({ files = {}, tls, token }: SecurityOptions): CredentialPaths {
   const invalid = (what: string) => new RailkvError('INVALID_REQUEST', what);
   const paths: Record<string, string> = {};

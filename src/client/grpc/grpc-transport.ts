@@ -30,6 +30,7 @@ import type {
   Attempt,
   CallMetadata,
   ClientTransport,
+  Credentials,
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
@@ -90,6 +91,7 @@ export class GrpcTransport implements ClientTransport {
   readonly #token: () => string | undefined;
   readonly #connections = new Map<string, Lane[]>();
   readonly #calls = new Slab<Cancellable>();
+  #credentials: Credentials = {};
   #closed = false;
 
   /** @throws RailkvError INVALID_REQUEST */
@@ -103,10 +105,20 @@ export class GrpcTransport implements ClientTransport {
       );
     this.#tls = typeof tls === 'object' ? () => tls : tls;
     this.#reloadTls();
-    // A token file is renewed for one caller, like a certificate, so its watches can share a stream.
     this.callersVary = typeof options.token === 'function';
     this.#token = typeof token === 'function' ? token : () => token;
     this.#files.start();
+  }
+
+  credentials(): Credentials {
+    try {
+      this.#reloadTls();
+      const token = this.#currentToken();
+      if (token !== this.#credentials.token) this.#credentials = { token };
+      return this.#credentials;
+    } catch {
+      return {}; // The new stream meets the same fault, and reports it to its requests.
+    }
   }
 
   async unary<Q, DQ extends Q, R, DR extends R>(
@@ -272,11 +284,11 @@ export class GrpcTransport implements ClientTransport {
     for (const { connection } of connections) connection.close();
   }
 
-  #headers({ caller, cluster }: CallMetadata): Metadata {
+  #headers({ caller, cluster, credentials: pinned }: CallMetadata): Metadata {
     const metadata = new Metadata();
     metadata.set(CALLER_METADATA, caller);
     if (cluster !== undefined) metadata.set(CLUSTER_METADATA, cluster);
-    const token = this.#currentToken();
+    const token = pinned?.token ?? this.#currentToken();
     if (token !== undefined) metadata.set(TOKEN_METADATA, `Bearer ${token}`);
     return metadata;
   }
@@ -309,6 +321,7 @@ export class GrpcTransport implements ClientTransport {
     if (tls === undefined || tls === this.#currentTls) return;
     this.#secure = new SecureChannels(tls);
     this.#currentTls = tls;
+    this.#credentials = { ...this.#credentials };
     this.#closeConnections();
   }
 

@@ -52,6 +52,5 @@ export function nodeEnv(): ClientEnv {
       },
     },
     log: silentLogger,
-    warn: (message) => process.emitWarning(message, 'RailkvWarning'),
   };
 }

@@ -2,8 +2,10 @@
  * Publishes each call of the SDK on a tracing channel of `node:diagnostics_channel`. Instrumentation of gRPC cannot show these
  * calls, because they share streams.
  */
+
 import { tracingChannel } from 'node:diagnostics_channel';
 import type { RailkvClient } from '../api.js';
+import type { Call } from '../arguments/guard.js';
 
 /** The name to pass to `tracingChannel`. */
 export const TRACING_CHANNEL = 'railkv';
@@ -26,25 +28,36 @@ export interface TracedCall {
 const { start, end, asyncStart, asyncEnd, error } = tracingChannel<TracedCall>(TRACING_CHANNEL);
 const CHANNELS = [start, end, asyncStart, asyncEnd, error];
 
-/** Only the application's own calls are published, and not those that the SDK makes for them, such as the renewals of a lock. */
-export function traced(client: RailkvClient): RailkvClient {
+/**
+ * Only the application's own calls are published, and not those that the SDK makes for them, such as the renewals of a lock.
+ * @param wrap Wraps each call, so that its errors are published too.
+ * @internal
+ */
+export function traced(client: RailkvClient, wrap: Wrap = (_, call) => call): RailkvClient {
   const areas = Object.entries(client).filter(([, area]) => typeof area === 'object');
-  return { ...client, ...Object.fromEntries(areas.map(([name, area]) => [name, tracedArea(name, area)])) };
+  return {
+    ...client,
+    ...Object.fromEntries(areas.map(([name, area]) => [name, tracedArea(name, area, wrap)])),
+  };
 }
 
-function tracedArea(areaName: string, area: object): object {
-  const wrappers = new WeakMap<object, unknown>();
+/** @internal */
+export type Wrap = (operation: string, call: Call) => Call;
+
+function tracedArea(areaName: string, area: object, wrap: Wrap): object {
+  const wrappers = new WeakMap<object, Call>();
   return new Proxy(area, {
     get(_, name) {
       const method: unknown = Reflect.get(area, name);
       if (typeof method !== 'function' || typeof name !== 'string' || name in Object.prototype) return method;
-      if (!wrappers.has(method))
-        wrappers.set(method, (...args: unknown[]): unknown =>
+      return wrappers.getOrInsertComputed(method, () => {
+        const operation = `${areaName}.${name}`;
+        const call = wrap(operation, method.bind(area));
+        return (...args) =>
           CHANNELS.some(({ hasSubscribers }) => hasSubscribers)
-            ? publish({ operation: `${areaName}.${name}`, args }, () => method.apply(area, args))
-            : method.apply(area, args),
-        );
-      return wrappers.get(method);
+            ? publish({ operation, args }, () => call(...args))
+            : call(...args);
+      });
     },
   });
 }

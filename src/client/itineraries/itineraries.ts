@@ -9,7 +9,7 @@ import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { ITINERARIES, ORDERS, TICKETS } from '../../proto/services.js';
 import { CHANGES_MAX } from '../../rules/orders/itinerary-limits.js';
 import { PASSENGERS_MAX } from '../../rules/orders/passenger-choices.js';
-import { checkInteger, checkObject, checkString, invalidArgument } from '../arguments.js';
+import { checkInteger, checkObject, checkString, invalidArgument } from '../arguments/values.js';
 import type { CallOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { CallQueue } from '../delivery/call-queue.js';

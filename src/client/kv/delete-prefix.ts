@@ -3,7 +3,7 @@
 import { pb } from '../../proto/index.js';
 import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
 import { DELETE_PAGE_KEYS_MAX } from '../../proto/kv-txn.js';
-import { invalidArgument } from '../arguments.js';
+import { invalidArgument } from '../arguments/values.js';
 import type { Commands } from '../delivery/commands.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
 import { withoutOwnKeys } from './key-ranges.js';

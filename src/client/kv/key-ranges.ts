@@ -10,7 +10,7 @@ import {
 } from '../../proto/keys.js';
 import { plainKeyRange, plainPrefixRange } from '../../rules/cluster/changes.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
-import { invalidArgument } from '../arguments.js';
+import { invalidArgument } from '../arguments/values.js';
 import type { KvRange, KvWatchOptions } from './kv-types.js';
 
 /** Compares keys by their UTF-8 bytes, as the store does. JavaScript's string order is different. */

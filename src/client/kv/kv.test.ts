@@ -3,7 +3,6 @@ import type { pb } from '../../proto/index.js';
 import { compareKeys, plainKey, SPACE_PLAIN } from '../../proto/keys.js';
 import { KV } from '../../proto/services.js';
 import type { KvApi } from '../api.js';
-import { OptionChecker } from '../arguments.js';
 import { type TestClient, testClient } from '../testing/test-client.js';
 import type { KvPair } from './kv-types.js';
 
@@ -153,21 +152,21 @@ test.each<[string, (kv: KvApi) => Promise<unknown>]>([
   ['value must be a string or a Uint8Array, but it is 5', (kv) => kv.put('n', wrong(5))],
   ['value must be a string or a Uint8Array, but it is an object', (kv) => kv.put('n', wrong({}))],
   ['or null for a key that does not exist', (kv) => kv.compareAndSet('k', wrong({ value: 'y' }))],
-  ["such as { prefix: 'user/' }, but it is a string", (kv) => first(kv.scan(wrong('user/')))],
-  ['such as { by: 5 }, but it is 5', (kv) => kv.add('n', wrong(5))],
+  ['options must be an object of the form { limit, prefix,', (kv) => first(kv.scan(wrong('user/')))],
+  ['request must be an object of the form { by,', (kv) => kv.add('n', wrong(5))],
   ["read is 'strong'", (kv) => kv.get('k', { read: wrong('strong') })],
   ['timeoutMs must be a number, but it is a string', (kv) => kv.delete('k', { timeoutMs: wrong('5s') })],
   ['the TTL is 0 ms', (kv) => kv.put('k', 'v', { ttlMs: 0 })],
   ['the TTL is 200 ms', (kv) => kv.put('k', 'v', { ttlMs: 200 })],
-  ['kv.put has no option ttl: pass ttlMs', (kv) => kv.put('k', 'v', wrong({ ttl: 30 }))],
+  ['did you mean ttlMs?', (kv) => kv.put('k', 'v', wrong({ ttl: 30 }))],
   [
-    'beside the value',
+    'options.ttlMs is unknown',
     (kv) => kv.compareAndSet('k', { expected: null, value: 'v' }, wrong({ ttlMs: 9_000 })),
   ],
-  ['has the unknown field if', (kv) => kv.txn(wrong({ if: [], success: [get('k')] }))],
+  ['transaction.if is unknown', (kv) => kv.txn(wrong({ if: [], success: [get('k')] }))],
   [
-    'success[0] has the unknown field ttl',
-    (kv) => kv.txn({ success: [wrong({ op: 'put', key: 'k', value: '', ttl: 9 })] }),
+    'success[0] has the unknown field ttlMs',
+    (kv) => kv.txn({ success: [wrong({ op: 'delete', key: 'k', ttlMs: 9_000 })] }),
   ],
   [
     'conditions[0].revision must be an integer',
@@ -177,20 +176,10 @@ test.each<[string, (kv: KvApi) => Promise<unknown>]>([
   ['but has 65', (kv) => kv.txn({ success: Array.from({ length: 65 }, () => get('k')) })],
   ['cannot be combined', (kv) => first(kv.watch({ key: 'a', prefix: 'a' }))],
 ])('an invalid call fails with "%s", and sends no command', async (message, call) => {
-  const { cluster, railkv, run } = await testClient();
-  await expect(run(call(railkv.kv))).rejects.toMatchObject({
+  const { cluster, application, run } = await testClient();
+  await expect(run(call(application.kv))).rejects.toMatchObject({
     reason: 'INVALID_REQUEST',
     message: expect.stringContaining(message),
   });
   expect(cluster.commands).toHaveLength(0);
-});
-
-test('an unknown option is reported once', () => {
-  const warnings: string[] = [];
-  const options = new OptionChecker({ warn: (message) => warnings.push(message) });
-  for (let time = 0; time < 2; time += 1)
-    options.check('kv.scan', { prefx: 'a', timeoutMs: 5, auditSeller: 'shop' }, { prefix: 'string' });
-  expect(warnings).toEqual([
-    expect.stringContaining('kv.scan ignores the unknown option prefx: its options are prefix,'),
-  ]);
 });

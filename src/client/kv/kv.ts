@@ -11,10 +11,8 @@ import {
   checkObject,
   checkString,
   invalidArgument,
-  OptionChecker,
-  type OptionTypes,
   wrongType,
-} from '../arguments.js';
+} from '../arguments/values.js';
 import type { CallOptions, CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
@@ -23,7 +21,7 @@ import { asOfFrom, type Reads } from '../delivery/reads.js';
 import { replayOf } from '../delivery/replay.js';
 import { expiredError, keySubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch } from '../feed/feed-types.js';
-import { FEED_OPTIONS, type Feeds } from '../feed/feeds.js';
+import type { Feeds } from '../feed/feeds.js';
 import type { Deadline } from '../retry/deadline.js';
 import { copyOf } from '../routing/cluster-results.js';
 import { deletePrefix } from './delete-prefix.js';
@@ -60,49 +58,20 @@ const PAGE_PAIRS = 1_000;
 /** How many reads of `getMany` are in flight. Concurrent reads share their messages. */
 const GET_MANY_CONCURRENCY = 128;
 
-const RANGE_OPTIONS = { prefix: 'string', from: 'string', to: 'string' } as const;
-/** The options of each call, besides those that every call has. */
-const OPTIONS = {
-  get: {},
-  getMany: {},
-  put: { ttlMs: 'number' },
-  delete: {},
-  deletePrefix: { onProgress: 'function' },
-  scan: { ...RANGE_OPTIONS, limit: 'number' },
-  compareAndSet: {},
-  compareAndDelete: {},
-  add: { by: 'number', floor: 'number', ceiling: 'number', ttlMs: 'number' },
-  decrement: { by: 'number', floor: 'number' },
-  txn: {},
-  watch: { key: 'string', ...RANGE_OPTIONS, ...FEED_OPTIONS },
-  lock: { ttlMs: 'number', waitMs: 'number', value: 'bytes' },
-  settle: {},
-} as const satisfies Record<Exclude<keyof Kv, `${string}Pages`>, OptionTypes>;
-const SWAP_FIELDS = { expected: 'bytes', value: 'bytes', ttlMs: 'number', keepTtl: 'boolean' } as const;
-
 export class Kv {
-  readonly #options: OptionChecker;
-
   /** @internal */
   constructor(
     private readonly context: ClientContext,
     private readonly commands: Commands,
     private readonly reads: Reads,
     private readonly feeds: Feeds,
-  ) {
-    this.#options = new OptionChecker(context.env);
-  }
-
-  #check(call: keyof typeof OPTIONS, options: object): void {
-    this.#options.check(`kv.${call}`, options, OPTIONS[call]);
-  }
+  ) {}
 
   /**
    * Reads a key. Returns undefined if the key does not exist. By default the result includes every acknowledged write. If no quorum
    * confirms that in time, the call fails. A weaker `read` needs no quorum.
    */
   async get(key: string, options: ReadCallOptions = {}): Promise<KvValue | undefined> {
-    this.#check('get', options);
     return await this.#get(checkString(key, 'key'), options, this.context.readDeadline(options));
   }
 
@@ -111,7 +80,6 @@ export class Kv {
    * atomically.
    */
   async getMany(keys: readonly string[], options: ReadCallOptions = {}): Promise<(KvValue | undefined)[]> {
-    this.#check('getMany', options);
     for (const [at, key] of checkList(keys, 'keys').entries()) checkString(key, `keys[${at}]`);
     const values = keys.map((): KvValue | undefined => undefined);
     const deadline = this.context.readDeadline(options);
@@ -130,7 +98,6 @@ export class Kv {
 
   /** Sets the value of a key, and replaces or removes its TTL. */
   async put(key: string, value: KvInput, options: KvPutOptions = {}): Promise<KvWritten> {
-    this.#check('put', options);
     const { ttlMs } = options;
     if (ttlMs !== undefined) {
       const {
@@ -146,7 +113,6 @@ export class Kv {
 
   /** Deletes a key. Deleting a key that does not exist is not an error. */
   async delete(key: string, options: CommandOptions = {}): Promise<KvDeleted> {
-    this.#check('delete', options);
     const kvDelete = { key: checkString(key, 'key') };
     return await this.commands.execute(keySubject(key), { kvDelete }, options, {
       result: (answer) => ({ ...writtenFrom(answer), found: answer.kv?.found ?? false }),
@@ -159,12 +125,6 @@ export class Kv {
    * @throws RailkvError INVALID_REQUEST if the prefix is empty or begins with `railkv/`, or a reason of `delete`.
    */
   async deletePrefix(prefix: string, options: KvDeletePrefixOptions = {}): Promise<KvPrefixDeleted> {
-    this.#check('deletePrefix', options);
-    if ('requestId' in options)
-      throw invalidArgument(
-        'requestId',
-        'kv.deletePrefix takes no requestId: it is safe to repeat without one',
-      );
     return await deletePrefix(this, this.commands, checkString(prefix, 'prefix'), options);
   }
 
@@ -173,14 +133,12 @@ export class Kv {
    * Each page is read at one log position, but the scan as a whole is not a snapshot. It has the read level of `get`.
    */
   async *scan(options: KvScanOptions = {}): AsyncIterable<KvPair> {
-    checkObject(options, 'the argument of kv.scan', "an object, such as { prefix: 'user/' }");
-    this.#check('scan', options);
     for await (const pairs of this.scanPages(options))
       for (const pair of pairs) yield entryFrom(pair, { key: pair.key });
   }
 
   /**
-   * Like `scan`, but returns each group's pages as they were decoded, without checking the options or copying the values.
+   * Like `scan`, but returns each group's pages as they were decoded, without copying the values.
    * @internal
    */
   async *scanPages(
@@ -219,8 +177,6 @@ export class Kv {
     options: CommandOptions = {},
   ): Promise<KvSwapped> {
     checkObject(request, 'the request of kv.compareAndSet', 'an object with expected and value');
-    this.#options.check('kv.compareAndSet', request, SWAP_FIELDS);
-    this.#check('compareAndSet', options);
     const { expected, value, ttlMs, keepTtl } = request;
     if (expected === undefined)
       throw wrongType('expected', expected, 'the current value, or null for a key that does not exist');
@@ -240,7 +196,6 @@ export class Kv {
    * Atomically deletes the key if its current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
    */
   async compareAndDelete(key: string, expected: KvInput, options: CommandOptions = {}): Promise<KvSwapped> {
-    this.#check('compareAndDelete', options);
     const change = { expected: bytesOf(expected, 'expected'), remove: true };
     return await this.#swap(key, change, options);
   }
@@ -269,8 +224,6 @@ export class Kv {
    * @throws RailkvError NOT_A_NUMBER, BELOW_FLOOR or ABOVE_CEILING.
    */
   async add(key: string, request: AddRequest & CommandOptions = {}): Promise<KvCounter> {
-    checkObject(request, 'the request of kv.add', 'an object, such as { by: 5 }');
-    this.#check('add', request);
     const { by = 1, floor, ceiling, ttlMs } = request;
     const add: KvOperation = {
       op: 'add',
@@ -289,8 +242,6 @@ export class Kv {
    * @throws RailkvError KEY_NOT_FOUND, NOT_A_NUMBER or BELOW_FLOOR.
    */
   async decrement(key: string, request: DecrementRequest & CommandOptions = {}): Promise<KvCounter> {
-    checkObject(request, 'the request of kv.decrement', 'an object, such as { by: 5 }');
-    this.#check('decrement', request);
     const kvDecrement = {
       key: checkString(key, 'key'),
       by: checkInteger(request.by ?? 1, 'by'),
@@ -316,7 +267,6 @@ export class Kv {
    * @throws RailkvError NOT_A_NUMBER, BELOW_FLOOR, ABOVE_CEILING, RESULT_TOO_LARGE or TAG_DIVIDED.
    */
   async txn(transaction: KvTransaction, options: CommandOptions = {}): Promise<KvTxnResult> {
-    this.#check('txn', options);
     return await this.#transact(encodeTransaction(transaction), options);
   }
 
@@ -339,19 +289,13 @@ export class Kv {
    *   a lost quorum. Discard the state that was built from the watch, and start again without a cursor.
    */
   async *watch(options: KvWatchOptions = {}): AsyncIterable<ChangeBatch<KvChange>> {
-    checkObject(
-      options,
-      'the argument of kv.watch',
-      "an object, such as { key: 'leader' } or { prefix: 'user/' }",
-    );
-    this.#check('watch', options);
     yield* this.feeds.open('keys', [watchedRange(options)], options, ({ keys }) =>
       keys.map((each) => entryFrom(each, { key: each.key, deleted: each.deleted })),
     );
   }
 
   /**
-   * Like `watch`, but returns the changes as they were decoded, without checking the options. Watches that share a request get the
+   * Like `watch`, but returns the changes as they were decoded. Watches that share a request get the
    * same objects, so do not modify them.
    * @internal
    */
@@ -366,7 +310,6 @@ export class Kv {
    * @throws RailkvError LOCK_HELD if another process still holds the lock after `waitMs`, or a reason of `put`.
    */
   async lock(key: string, options: KvLockOptions = {}): Promise<KvLock> {
-    this.#check('lock', options);
     checkWatchable(checkString(key, 'key'), 'key');
     const { context, commands, reads } = this;
     return await acquireLock({ context, commands, reads }, key, options);
@@ -375,13 +318,12 @@ export class Kv {
   /**
    * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
    * run.
-   * @param key The error's `metadata.key`. For a transaction, that is the first key that it names, and any other key gets `never`.
+   * @param key The error's `metadata.key`. For a transaction, any key that it names will do. While the cluster's level is below 33, only the first does.
    * @param requestId The error's `metadata.requestId`.
    * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired. Read the key in that case. An id of your own can be
    *   settled for 24 hours.
    */
   async settle(key: string, requestId: string, options: CallOptions = {}): Promise<KvSettlement> {
-    this.#check('settle', options);
     const subject = keySubject(checkString(key, 'key'));
     const answer = await this.commands.settle(subject, checkString(requestId, 'requestId'), options);
     const { refusal, kv } = answer;

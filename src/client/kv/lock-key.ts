@@ -6,7 +6,7 @@ import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import { txnProblem } from '../../proto/kv-txn.js';
 import { CHANGES } from '../../proto/services.js';
-import { invalidArgument } from '../arguments.js';
+import { invalidArgument } from '../arguments/values.js';
 import type { CallOptions } from '../call-options.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';

@@ -7,7 +7,7 @@ import { backoffMs } from '../../env/backoff.js';
 import { onAbort } from '../../env/on-abort.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { invalidArgument } from '../arguments.js';
+import { invalidArgument } from '../arguments/values.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { CLEANUP_MS_MAX, closedError } from '../lifetime.js';

@@ -4,7 +4,7 @@
  */
 import { pb } from '../../proto/index.js';
 import { TTL_MS_MAX, TTL_MS_MIN } from '../../proto/kv-txn.js';
-import { checkInteger, checkList, checkObject, checkString, invalidArgument } from '../arguments.js';
+import { checkInteger, checkList, checkObject, checkString, invalidArgument } from '../arguments/values.js';
 import type { KvCondition, KvOperation, KvTransaction, KvTxnResult } from './kv-types.js';
 import { bytesOf, entryFrom, writtenFrom } from './values.js';
 

@@ -1,7 +1,7 @@
 /** Converts the values of plain keys to and from their wire form. */
 import type { pb } from '../../proto/index.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../../proto/keys.js';
-import { invalidArgument, wrongType } from '../arguments.js';
+import { invalidArgument, wrongType } from '../arguments/values.js';
 import { copyOf } from '../routing/cluster-results.js';
 import type { KvEntry, KvInput, KvWritten } from './kv-types.js';
 

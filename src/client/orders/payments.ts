@@ -1,7 +1,7 @@
 /** Implements `PaymentsApi` with calls to the payment service. */
 import type { pb } from '../../proto/index.js';
 import { PAYMENTS } from '../../proto/services.js';
-import { invalidArgument } from '../arguments.js';
+import { invalidArgument } from '../arguments/values.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { Order } from '../types/ticket-types.js';

@@ -12,6 +12,7 @@ import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
 import { CallQueue, callPolicy } from '../delivery/call-queue.js';
 import { CallStream } from '../delivery/call-stream.js';
+import { StreamPool } from '../delivery/stream-pool.js';
 import type { Deadline } from '../retry/deadline.js';
 import { callWithRetries } from '../retry/retrying.js';
 import type { Placement } from '../routing/placement.js';
@@ -52,14 +53,19 @@ export interface ServiceCallOptions extends CallOptions {
 export class ServiceCalls {
   readonly #directory: ServiceDirectory;
   readonly #queue: CallQueue;
-  /** The shared stream to each address. */
-  readonly #streams = new Map<string, CallStream>();
+  readonly #streams: StreamPool<CallStream>;
 
   constructor(
     private readonly context: ClientContext,
     placement: Placement,
   ) {
     this.#directory = new ServiceDirectory(context, placement);
+    const { transport, env } = context;
+    this.#streams = new StreamPool(
+      transport,
+      () => context.metadata,
+      (address, metadata) => new CallStream(CALLS.stream, transport, env.clock, address, metadata),
+    );
     // RATE_LIMITED concerns one buyer, whose retries must not take the places of the other buyers.
     this.#queue = new CallQueue(context.env.clock, context.backlog, callPolicy(['SERVER_BUSY']));
   }
@@ -169,8 +175,7 @@ export class ServiceCalls {
   }
 
   close(): void {
-    for (const stream of this.#streams.values()) stream.close();
-    this.#streams.clear();
+    this.#streams.close();
   }
 
   /** Records the health of the process. Converts NOT_IMPLEMENTED to a retryable error, because a process may run only some of the services. */
@@ -218,22 +223,13 @@ export class ServiceCalls {
       return transport.unary(address, method, request, attempt);
     const endMs = env.clock.monotonicMs() + attempt.timeoutMs;
     try {
-      return await this.#streamTo(address).call(method, request, attempt);
+      return await this.#streams.to(address).call(method, request, attempt);
     } catch (error) {
       if (!isNotImplemented(error)) throw error;
       this.#directory.markLacking(address, feature);
     }
     const timeoutMs = Math.max(1, endMs - env.clock.monotonicMs());
     return transport.unary(address, method, request, { ...attempt, timeoutMs });
-  }
-
-  #streamTo(address: string): CallStream {
-    const known = this.#streams.get(address);
-    if (known !== undefined) return known;
-    const { transport, env } = this.context;
-    const stream = new CallStream(CALLS.stream, transport, env.clock, address, () => this.context.metadata);
-    this.#streams.set(address, stream);
-    return stream;
   }
 }
 

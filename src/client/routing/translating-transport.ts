@@ -13,6 +13,7 @@ import type {
   Attempt,
   CallMetadata,
   ClientTransport,
+  Credentials,
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
@@ -52,6 +53,10 @@ export class TranslatingTransport implements ClientTransport {
     if (invalid === undefined) return;
     void inner.close();
     throw new RailkvError('INVALID_REQUEST', `${invalid} in addressMap is not host:port, such as n1:7201`);
+  }
+
+  credentials(): Credentials | undefined {
+    return this.inner.credentials?.();
   }
 
   unary<Q, DQ extends Q, R, DR extends R>(

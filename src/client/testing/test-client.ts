@@ -1,8 +1,11 @@
 /** Creates a client that is connected to a fake cluster, with a virtual clock and seeded randomness. */
+
 import { silentLogger } from '../../env/env.js';
 import { seededRandom } from '../../env/seeded-random.js';
 import type { RailkvClient } from '../api.js';
+import { guarded } from '../arguments/guard.js';
 import { connectOver } from '../connect.js';
+import { traced } from '../grpc/tracing.js';
 import type { ConnectOptions } from '../options.js';
 import { addressOf, FakeCluster, NODES } from './fake-cluster.js';
 import { VirtualClock } from './virtual-clock.js';
@@ -11,12 +14,14 @@ export interface TestClient {
   readonly clock: VirtualClock;
   readonly cluster: FakeCluster;
   readonly railkv: RailkvClient;
+  /** The same client as an application gets it, which checks its arguments. */
+  readonly application: RailkvClient;
   /** Advances virtual time until the promise settles. */
   run<T>(promise: Promise<T>): Promise<T>;
 }
 
 export async function testClient(
-  options: Partial<ConnectOptions> & { seed?: number; warn?: (message: string) => void } = {},
+  options: Partial<ConnectOptions> & { seed?: number } = {},
 ): Promise<TestClient> {
   const clock = new VirtualClock();
   const cluster = new FakeCluster(clock);
@@ -24,11 +29,16 @@ export async function testClient(
     clock,
     random: seededRandom(options.seed ?? 1),
     log: silentLogger,
-    ...(options.warn && { warn: options.warn }),
   };
   const connecting = connectOver(cluster, env, { seeds: NODES.map(addressOf), caller: 'alice', ...options });
   const railkv = await clock.run(connecting);
-  return { clock, cluster, railkv, run: (promise) => clock.run(promise) };
+  return {
+    clock,
+    cluster,
+    railkv,
+    application: traced(railkv, guarded),
+    run: (promise) => clock.run(promise),
+  };
 }
 
 /** A fully specified trip, so that a test can buy tickets without searching for the train first. */

@@ -3,7 +3,8 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { parseOrderReference } from '../../rules/orders/order-reference.js';
 import { passengerIdRefusal } from '../../rules/orders/passenger-id.js';
-import { checkObject, checkString } from '../arguments.js';
+import { matchingTrains } from '../../rules/trains/train-names.js';
+import { checkObject, checkString, invalidArgument } from '../arguments/values.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { CommandBody } from '../delivery/command.js';
@@ -60,7 +61,7 @@ export class OrderCommands {
     const idRefusal = request.requestId === undefined ? passengerIdRefusal(passengers) : undefined;
     if (idRefusal !== undefined) throw idRefusal;
     const deadline = this.context.commandDeadline(request);
-    const trip = 'offer' in request ? request.offer : await this.#find(request, deadline.remainingMs);
+    const trip = 'offer' in request ? offerOf(request) : await this.#find(request, deadline.remainingMs);
     const { line, train, date } = trip.run;
     const purchase: pb.Purchase.$Properties = {
       run: { line, train, date },
@@ -84,7 +85,7 @@ export class OrderCommands {
    * @throws RailkvError A reason of `findTrip`.
    */
   async tripOf(request: TripChoice & CallOptions, timeoutMs: number): Promise<Trip> {
-    return 'offer' in request ? request.offer : await this.#find(request, timeoutMs);
+    return 'offer' in request ? offerOf(request) : await this.#find(request, timeoutMs);
   }
 
   async change(
@@ -143,4 +144,10 @@ function externalOf(external: ExternalSale): pb.ExternalSale {
     amount: amountOf(external.amount, 'external.amount'),
     currency: checkString(external.currency, 'external.currency'),
   };
+}
+
+/** The train's name would be ignored, so it must agree with the offer. */
+function offerOf({ offer, train }: { readonly offer: Trip; readonly train?: string }): Trip {
+  if (train == null || matchingTrains([offer], train).length > 0) return offer;
+  throw invalidArgument('train', 'offer and train name different trains: pass only one of them');
 }

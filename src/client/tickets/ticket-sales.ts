@@ -4,7 +4,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import { HOLD_MS_MAX } from '../../rules/trains/run-limits.js';
-import { checkInteger, checkObject, invalidArgument } from '../arguments.js';
+import { checkInteger, checkObject, invalidArgument } from '../arguments/values.js';
 import type {
   BuyerOption,
   CallOptions,

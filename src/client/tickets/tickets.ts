@@ -9,7 +9,7 @@ import {
   LINES_PER_GROUP_MAX,
   UNSHARED_LINES_MAX,
 } from '../../rules/cluster/placement-limits.js';
-import { invalidArgument } from '../arguments.js';
+import { invalidArgument } from '../arguments/values.js';
 import type { BuyerOption, CallOptions, CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ResultMapping } from '../delivery/commands.js';
 import { runSubject } from '../delivery/unknown-outcome.js';

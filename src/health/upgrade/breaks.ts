@@ -181,6 +181,17 @@ export const BREAKS = {
     gain: 'A passenger who has paid at a counter learns that the train is cancelled.',
     step: 'If your backend sends its own messages to the contacts in railkv, run `railkv sales open` of 0.11 before the upgrade, or write `sales: open` into the cluster file.',
   },
+  'unknown-options': {
+    title:
+      'Every call of the SDK, and `connect`, refuses an unknown option, a value of a wrong type and a surplus argument.',
+    gain: 'A misspelt option does not refund every ticket, or make a retry run twice. An object that railkv has returned, such as an offer or a quote, is still accepted.',
+    step: 'Run your tests with the new SDK, and remove the names that its `INVALID_REQUEST` errors report. Do not spread your own records or the options of another call into a request.',
+  },
+  'repeated-options': {
+    title: 'A command refuses an option that is given twice with different values, unless it collects them.',
+    gain: 'No value is dropped without notice.',
+    step: "Pass each option once. To give a script a default that a caller can override, use the option's environment variable.",
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

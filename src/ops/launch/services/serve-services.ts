@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '../../../client/index.js';
+import { connectGrpc } from '../../../client/grpc/connect.js';
 import { isLoopback, parseAddress } from '../../../edge/address.js';
 import type { Env } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
@@ -117,7 +117,7 @@ async function serveWith(
     {
       ...set,
       connect: () =>
-        connect({ seeds, caller: 'services', ...credentials.connect })
+        connectGrpc({ seeds, caller: 'services', ...credentials.connect })
           .then(credentials.learnThrough)
           .then((client) => {
             tariff?.checkNamesWith(client.tickets);

@@ -46,7 +46,9 @@ const LOG_LINES_SHOWN = 10;
  * @throws RangeError if an option is invalid, or Error with the end of the log if the cluster does not start.
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  const { nodes = 1, port, timeoutMs = START_TIMEOUT_MS } = options;
+  const { nodes = 1, port, timeoutMs = START_TIMEOUT_MS, ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw new RangeError(`${unknown} is unknown: use nodes, port or timeoutMs`);
   if (nodes !== 1 && nodes !== 3) throw new RangeError(`nodes is ${JSON.stringify(nodes)}: pass 1 or 3`);
   if (typeof timeoutMs !== 'number' || !(timeoutMs > 0))
     throw new RangeError(`timeoutMs is ${String(timeoutMs)}: pass a positive number of milliseconds`);

@@ -6,7 +6,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { connect } from '../../../client/index.js';
+import { connectGrpc } from '../../../client/grpc/connect.js';
 import { describe } from '../../../env/describe.js';
 import { PRIVATE_UMASK } from '../../../env/private-files.js';
 import { runNode } from '../../../server/main/run-node.js';
@@ -72,7 +72,7 @@ async function start(): Promise<readonly string[]> {
   );
   const seeds = config.nodes.map(({ client }) => client);
   const readiness = await waitUntilReady({
-    connect: () => connect({ seeds, caller: 'testing' }),
+    connect: () => connectGrpc({ seeds, caller: 'testing' }),
     running: () => new Set(ids),
     onWaiting: () => {},
     nowMs: () => performance.now(),

@@ -2,7 +2,8 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { connect, type RailkvClient } from '../../../client/index.js';
+import { connectGrpc } from '../../../client/grpc/connect.js';
+import type { RailkvClient } from '../../../client/index.js';
 import { WorkScheduler } from '../../../edge/admission/work-scheduler.js';
 import type { SalesMode } from '../../../proto/placement-names.js';
 import type { CallerRole } from '../../../proto/principal.js';
@@ -68,7 +69,7 @@ export async function startScratchCluster(
       role,
       caller: role,
     }).current;
-    const client = await connect({ seeds, caller: role, tls: { ca, certificate: cert, key } });
+    const client = await connectGrpc({ seeds, caller: role, tls: { ca, certificate: cert, key } });
     scratch.onClose(() => client.close());
     return client;
   };

@@ -1,6 +1,7 @@
 /** Connects the gateway to its process: the cluster file, the credentials, the ready line and the stop signals. */
 
-import { BarcodeVerifier, connect, RailkvError } from '../../../client/index.js';
+import { connectGrpc } from '../../../client/grpc/connect.js';
+import { BarcodeVerifier, RailkvError } from '../../../client/index.js';
 import { SecureIdentity, type TokenTrace } from '../../../edge/grpc/secure-identity.js';
 import { PublicCertificate } from '../../../edge/http/public-certificate.js';
 import { mergeReports } from '../../../env/credential-report.js';
@@ -58,7 +59,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       ...(files && { tls: presentTls(files, true) }),
     };
     const waiting = (why: string): void => env.log.warn({ why }, 'waiting for the nodes of the cluster');
-    const open = () => connect(options).then((client) => own?.through(client) ?? client);
+    const open = () => connectGrpc(options).then((client) => own?.through(client) ?? client);
     const connected = () => waitForCluster({ connect: open, waiting }, env);
     return {
       ...set,
@@ -80,7 +81,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
   const certificate = publicCertificateOf(settings, env);
   const watched = [...credentials, ...(certificate ? [certificate] : [])];
   const tls = files && presentTls(files, false);
-  const connectAs = (token: string) => connect({ seeds, caller, ...(tls && { tls, token }) });
+  const connectAs = (token: string) => connectGrpc({ seeds, caller, ...(tls && { tls, token }) });
   const connectForKeys = file.config.web?.plainKeys ? connectAs : undefined;
   const staff = sites.staff && {
     ...sites.staff,
