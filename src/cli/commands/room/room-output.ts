@@ -77,14 +77,23 @@ export function roomFacts(room: Shown, invocation: Invocation): string {
   return renderFacts(facts, colours, undefined);
 }
 
-export function roomsTable(rooms: readonly Shown[], invocation: Invocation): string {
-  const { timezone, colours } = invocation;
-  const rows = rooms.map((room) => {
+/** @param rooms Each with the invocation that has its time zone. */
+export function roomsTable(
+  rooms: readonly (readonly [Shown, Invocation])[],
+  { colours }: Invocation,
+): string {
+  const hasSeveralZones = new Set(rooms.map(([, { timezone }]) => timezone)).size > 1;
+  const rows = rooms.map(([room, invocation]) => {
+    const { timezone } = invocation;
     const queue = queueOf(room);
     const figures = queue
       ? [queue.joined, queue.waiting, Math.round(queue.rate)].map(String)
       : ['-', '-', '-'];
-    const times = [dateAndTime(timezone, room.opensMs), endOf(room, timezone)];
+    const times = [
+      dateAndTime(timezone, room.opensMs),
+      endOf(room, timezone),
+      ...(hasSeveralZones ? [timezone] : []),
+    ];
     return [room.id, stateOf(room, invocation), room.date, room.line ?? 'all', ...times, ...figures];
   });
   const columns = [
@@ -94,6 +103,7 @@ export function roomsTable(rooms: readonly Shown[], invocation: Invocation): str
     'LINE',
     'OPENS',
     'ENDS',
+    ...(hasSeveralZones ? ['ZONE'] : []),
     ...['JOINED', 'WAITING', 'RATE'].map(right),
   ];
   return renderTable(columns, rows, colours);

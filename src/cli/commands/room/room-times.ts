@@ -1,5 +1,6 @@
 /** Reads the dates and times of a waiting room in the time zone of its trains. */
-import { zonesOfTrains } from '../../../railway/sales/railway-locale.js';
+import { ignoreRefusal } from '../../../proto/errors.js';
+import { BRIEFLY, firstRunOf, zonesOfTrains } from '../../../railway/sales/railway-locale.js';
 import { parseDate } from '../../../text/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -26,13 +27,36 @@ async function typedZone(text: string, invocation: Invocation, line?: string): P
   );
 }
 
-export async function timeOf(text: string, invocation: Invocation, line?: string): Promise<number> {
-  const nowMs = Math.round(invocation.terminal.now());
-  if (text === 'now') return nowMs;
+/** Returns the invocation with the time zone in which a room is shown: that of its line, unless the user has named one. */
+export async function inZoneOf(
+  { line }: { readonly line?: string },
+  invocation: Invocation,
+): Promise<Invocation> {
+  const { tickets } = await invocation.client();
+  if (invocation.isZoneNamed || line === undefined) return invocation;
+  const first = await firstRunOf(tickets, BRIEFLY, line).catch(ignoreRefusal);
+  return { ...invocation, timezone: first?.fromTimezone ?? invocation.timezone };
+}
+
+/** Returns the time from now that a text such as `+10m` means, or undefined for a local time. */
+function delayOf(text: string): number | undefined {
+  if (text === 'now') return 0;
   const delay = /^\+(\S+)$/.exec(text)?.[1];
-  if (delay !== undefined) return nowMs + parseDurationFlag(delay);
-  parseInstant(text, 'UTC', nowMs); // A typing error is reported before the command connects.
-  return parseInstant(text, await typedZone(text, invocation, line), nowMs);
+  return delay === undefined ? undefined : parseDurationFlag(delay);
+}
+
+/** Reports a typing error before the command connects. @throws UsageError */
+export function checkTime(text: string): void {
+  if (delayOf(text) === undefined) parseInstant(text, 'UTC', 0);
+}
+
+export async function timeOf(text: string, invocation: Invocation, line?: string): Promise<number> {
+  checkTime(text);
+  const nowMs = Math.round(invocation.terminal.now());
+  const delayMs = delayOf(text);
+  return delayMs === undefined
+    ? parseInstant(text, await typedZone(text, invocation, line), nowMs)
+    : nowMs + delayMs;
 }
 
 export async function dateOf(text: string, invocation: Invocation, line?: string): Promise<string> {

@@ -13,6 +13,7 @@ import { hasAddedRun } from '../../../rules/orders/rooms.js';
 import { plural } from '../../../text/format.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation } from '../../invocation.js';
+import { inZoneOf } from './room-times.js';
 
 /** @throws RailkvError if a read fails. */
 export async function compareRoom(
@@ -20,7 +21,7 @@ export async function compareRoom(
   invocation: Invocation,
 ): Promise<{ runs: RoomRuns; comparison: Comparison }> {
   const client = await invocation.client();
-  const { call, terminal, timezone } = invocation;
+  const { call, terminal, timezone } = await inZoneOf(room, invocation);
   const [lines, { rooms }] = await Promise.all([client.tickets.lines(call), client.rooms.settings(call)]);
   const comparison = { lines, nowMs: terminal.now(), timezone, call };
   return { runs: await readRoomRuns(client, room, rooms, comparison), comparison };

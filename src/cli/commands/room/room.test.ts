@@ -94,6 +94,45 @@ describe('railkv room list and show', () => {
   });
 });
 
+describe('a room for one of two lines in different time zones', () => {
+  const ZONES: Record<string, string> = { east: 'Asia/Shanghai', west: 'Europe/Berlin' };
+  const OPENS_MS = Date.parse('2027-01-18T08:00+01:00');
+  const WEST: Room = { ...ROOM, line: 'west', opensMs: OPENS_MS, endsMs: OPENS_MS + 3_600_000 };
+  const tickets = {
+    lines: async () => Object.keys(ZONES).map((line) => ({ line, name: line })),
+    async *runs(line: string, { date }: { date?: string } = {}) {
+      if (date === undefined)
+        yield {
+          run: { line, train: 'T1', date: '2027-03-01' },
+          fromTimezone: ZONES[line],
+          toTimezone: ZONES[line],
+        };
+    },
+  };
+  const rooms = {
+    list: async () => [WEST, { ...WEST, id: 'other', line: 'east' }],
+    settings: async () => ({ revision: 9, rooms: [WEST] }),
+    create: async (room: NewRoom) => ({ ...SETTINGS, ...room, unconfirmed: [] }),
+    postpone: async (_: string, opensMs: number) => ({ ...WEST, opensMs }),
+    extend: async (_: string, endsMs: number) => ({ ...WEST, endsMs }),
+  };
+
+  it.each([
+    [
+      ['create', 'spring', '--date', '2027-02-01', '--line', 'west', '--opens', '2027-01-18 08:00'],
+      /opens +2027-01-18 08:00 \(Europe\/Berlin\)/,
+    ],
+    [['postpone', 'spring', '--opens', '2027-01-18 08:30'], /opens +2027-01-18 08:30 \(Europe\/Berlin\)/],
+    [['extend', 'spring', '--until', '2027-01-18 11:00'], /ends +2027-01-18 11:00/],
+    [['show', 'spring', '-o', 'json'], /2027-01-18T08:00:00\+01:00/],
+    [['list'], /west +2027-01-18 08:00 .* Europe\/Berlin .*\n.*east +2027-01-18 15:00 .* Asia\/Shanghai/],
+    [['show', 'spring', '--timezone', 'UTC'], /07:00 \(UTC\)/],
+  ])("has the times of its line's zone in %j", async (args, shown) => {
+    const { stdout, stderr } = await runWith(['room', ...args], { rooms, tickets } as never);
+    expect(stdout, stderr).toMatch(shown);
+  });
+});
+
 it('railkv room end needs --yes while buyers wait', async () => {
   const ended: string[] = [];
   const end = async (id: string) => (ended.push(id) > 0 ? SETTINGS : undefined);

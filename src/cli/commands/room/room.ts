@@ -23,7 +23,7 @@ import {
 import { withLocalTimes } from '../../output/local-times.js';
 import { dateAndTime } from '../../output/order.js';
 import { roomFacts, roomJson, roomsTable } from './room-output.js';
-import { dateOf, timeOf } from './room-times.js';
+import { checkTime, dateOf, inZoneOf, timeOf } from './room-times.js';
 import { compareRoom, confirmOpening, timetableWarnings } from './room-warnings.js';
 
 const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyers that it has admitted, and each buyer gets one order. Buyers who
@@ -67,7 +67,7 @@ export function addRoom(parent: Command, cli: Cli): void {
     command.action((id) =>
       cli.run(command, 'changes', async (invocation) => {
         const changed = await (await invocation.client()).rooms[change](id, invocation.call);
-        return report(`waiting room ${id} ${state}`, changed, invocation, []);
+        return await report(`waiting room ${id} ${state}`, changed, invocation, []);
       }),
     );
   }
@@ -212,7 +212,10 @@ async function createRoom(
   const room = (await withAddedRuns(created, invocation).catch(ignoreRefusal)) ?? created;
   warnings.push(...(await timetableWarnings(room, invocation)));
   const title = `${invocation.colours.green('done')} created waiting room ${id}`;
-  return { ...report(title, room, invocation, warnings), next: `watch the queue: railkv room show ${id}` };
+  return {
+    ...(await report(title, room, invocation, warnings)),
+    next: `watch the queue: railkv room show ${id}`,
+  };
 }
 
 async function extendRoom(
@@ -226,11 +229,13 @@ async function extendRoom(
       "for example: railkv room extend spring --until 'tomorrow 12:00'",
     );
   const byMs = by === undefined ? 0 : parseDurationFlag(by);
-  const untilMs = until === undefined ? undefined : await timeOf(until, invocation);
+  if (until !== undefined) checkTime(until);
   const { rooms } = await invocation.client();
-  const endsMs = untilMs ?? plannedEndOf(named(id, (await rooms.settings(invocation.call)).rooms)) + byMs;
-  if (untilMs === undefined) await confirmEnd(id, endsMs, invocation);
-  return await reportChange('extended', rooms.extend(id, endsMs, invocation.call), invocation);
+  const room = named(id, (await rooms.settings(invocation.call)).rooms);
+  const local = await inZoneOf(room, invocation);
+  const endsMs = until === undefined ? plannedEndOf(room) + byMs : await timeOf(until, invocation, room.line);
+  if (until === undefined) await confirmEnd(id, endsMs, local);
+  return await reportChange('extended', rooms.extend(id, endsMs, invocation.call), local);
 }
 
 /** A script must name the end, because repeating --by would extend the room twice. */
@@ -250,11 +255,13 @@ async function postponeRoom(
   invocation: Invocation,
 ): Promise<Result> {
   const { call, terminal, json } = invocation;
-  const opensMs = await timeOf(opens, invocation);
+  checkTime(opens);
   const { rooms } = await invocation.client();
-  if (!yes && terminal.inIsTty && !json)
-    await confirmOpening({ ...named(id, (await rooms.settings(call)).rooms), opensMs }, invocation);
-  return await reportChange('postponed', rooms.postpone(id, opensMs, call), invocation);
+  const room = named(id, (await rooms.settings(call)).rooms);
+  const local = await inZoneOf(room, invocation);
+  const opensMs = await timeOf(opens, invocation, room.line);
+  if (!yes && terminal.inIsTty && !json) await confirmOpening({ ...room, opensMs }, invocation);
+  return await reportChange('postponed', rooms.postpone(id, opensMs, call), local);
 }
 
 /** Adds the published runs that leave on the room's date, but have another service date. @returns `room` itself if there are none */
@@ -278,7 +285,7 @@ async function coverRuns(id: string, invocation: Invocation): Promise<Result> {
   );
   const changed = await withAddedRuns(room, invocation);
   if (changed === room)
-    return report(
+    return await report(
       `nothing to do: waiting room ${id} covers every published run that leaves on ${room.date}`,
       room,
       invocation,
@@ -297,19 +304,22 @@ async function reportChange(
     throw withLocalTimes(error, invocation.timezone);
   });
   const title = `${invocation.colours.green('done')} ${verb} waiting room ${room.id}`;
-  return report(title, room, invocation, await timetableWarnings(room, invocation));
+  return await report(title, room, invocation, await timetableWarnings(room, invocation));
 }
 
-const report = (
+async function report(
   title: string,
   room: RoomSettings,
   invocation: Invocation,
   warnings: readonly string[],
-): Result => ({
-  human: `${title}\n${roomFacts(room, invocation)}`,
-  aside: warnings.map((text) => `warning: ${text}\n`).join(''),
-  json: { ...roomJson(room, invocation), warnings },
-});
+): Promise<Result> {
+  const local = await inZoneOf(room, invocation);
+  return {
+    human: `${title}\n${roomFacts(room, local)}`,
+    aside: warnings.map((text) => `warning: ${text}\n`).join(''),
+    json: { ...roomJson(room, local), warnings },
+  };
+}
 
 /** Returns the rooms with their queues, or only their settings if no order service is running. */
 async function readRooms(invocation: Invocation): Promise<readonly (Room | RoomSettings)[]> {
@@ -329,8 +339,10 @@ async function readRooms(invocation: Invocation): Promise<readonly (Room | RoomS
 }
 
 async function listRooms(invocation: Invocation): Promise<Result> {
-  const rooms = await readRooms(invocation);
-  const json = { rooms: rooms.map((room) => roomJson(room, invocation)) };
+  const rooms = await Promise.all(
+    (await readRooms(invocation)).map(async (room) => [room, await inZoneOf(room, invocation)] as const),
+  );
+  const json = { rooms: rooms.map(([room, local]) => roomJson(room, local)) };
   if (rooms.length > 0) return { human: roomsTable(rooms, invocation), json };
   return { human: 'there are no waiting rooms\n', next: 'to create one: railkv room create --help', json };
 }
@@ -346,7 +358,8 @@ function named(id: string, rooms: readonly RoomSettings[]): RoomSettings {
 
 async function showRoom(id: string, invocation: Invocation): Promise<Result> {
   const room = named(id, await readRooms(invocation));
-  return { human: `waiting room ${id}\n${roomFacts(room, invocation)}`, json: roomJson(room, invocation) };
+  const local = await inZoneOf(room, invocation);
+  return { human: `waiting room ${id}\n${roomFacts(room, local)}`, json: roomJson(room, local) };
 }
 
 async function confirmLostQueue(
@@ -367,10 +380,10 @@ async function endRoom(
   invocation: Invocation,
 ): Promise<Result> {
   const { rooms } = await (await invocation.client()).rooms.settings(invocation.call);
-  const opensMs = rooms.find((room) => room.id === id)?.opensMs ?? 0;
-  if (!sellNow && invocation.terminal.now() < opensMs)
+  const room = rooms.find((each) => each.id === id);
+  if (room && !sellNow && invocation.terminal.now() < room.opensMs)
     throw new UsageError(
-      `waiting room ${id} opens at ${dateAndTime(invocation.timezone, opensMs)}, and ending it would sell its trains now, without a queue`,
+      `waiting room ${id} opens at ${dateAndTime((await inZoneOf(room, invocation)).timezone, room.opensMs)}, and ending it would sell its trains now, without a queue`,
       'to correct its settings, repeat the railkv room create command with all its options and --replace; to sell now, add --sell-now',
     );
   if (!yes) await confirmLostQueue(id, 'ending', 'can then order at once', invocation);
