@@ -193,6 +193,24 @@ describe('the console of a secure cluster', () => {
     expect((await open('buyer')).headers.has('set-cookie')).toBe(false);
   });
 
+  it('refuses a copy of the cookie after a sign-out, as the shop does, and accepts a new session', async () => {
+    const [browser, copy, shop] = [new Browser(), new Browser(), testShop({ verifyToken }).app];
+    const signIn = async (): Promise<void> => {
+      await browser.post(app, '/auth/sign-in', { token: tokenOf('ana', 'operator') });
+      await browser.post(shop, '/auth/sign-in', { token: tokenOf('ana', 'buyer') });
+    };
+    const seenBy = async (who: Browser) => [(await who.get(app, '/groups')).status, await who.buyerAt(shop)];
+    await signIn();
+    for (const [name, value] of browser.cookies) copy.cookies.set(name, value);
+    expect(await seenBy(copy)).toEqual([200, { name: 'ana' }]);
+    for (const site of [app, shop]) await browser.post(site, '/auth/sign-out', {});
+    await signIn();
+    expect([await seenBy(copy), await seenBy(browser)]).toEqual([
+      [401, null],
+      [200, { name: 'ana' }],
+    ]);
+  });
+
   it('accepts a token in the header', async () => {
     expect((await app.request('/', { headers: bearer('grafana', 'reader') })).status).toBe(200);
     expect((await app.request('/', { headers: bearer('web-1', 'shop') })).status).toBe(401);

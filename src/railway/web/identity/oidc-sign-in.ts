@@ -248,7 +248,7 @@ export class OidcSignIn {
       this.gateway,
     );
     const providerUrl = await this.#provider.signOutUrl(getCookie(context, ID_TOKEN_COOKIE));
-    this.session.clear(context);
+    await this.session.end(context);
     deleteCookie(context, ID_TOKEN_COOKIE, this.#idTokenAttributes);
     clearVisitorCookies(context);
     await this.#signedOut.set(context, this.gateway.clock.wallMs(), ASK_AGAIN_MS);

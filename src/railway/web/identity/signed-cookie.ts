@@ -5,6 +5,7 @@
 import type { Context } from 'hono';
 import { deleteCookie, getCookie, getSignedCookie, setSignedCookie } from 'hono/cookie';
 import type { Gateway } from '../gateway.js';
+import { EndedSessions, newSessionId } from './ended-sessions.js';
 
 /** The first key signs, and every key verifies. A key is rotated by adding the new one before removing the old one. */
 export type SessionKeys = readonly [string, ...string[]];
@@ -13,6 +14,7 @@ export const SESSION_MS = 12 * 3_600_000;
 
 export class SignedCookie<Value> {
   readonly #name: string;
+  readonly #ended = new EndedSessions();
   readonly #attributes: { path: '/'; httpOnly: true; sameSite: 'Lax'; secure: boolean };
 
   constructor(
@@ -29,21 +31,34 @@ export class SignedCookie<Value> {
 
   async set(context: Context, value: Value, lifeMs: number): Promise<void> {
     // The name is signed too, so that a buyer's session cannot be presented as a session of the console.
-    const signed = JSON.stringify([this.#name, this.gateway.clock.wallMs() + lifeMs, value]);
+    const signed = JSON.stringify([this.#name, this.gateway.clock.wallMs() + lifeMs, value, newSessionId()]);
     await setSignedCookie(context, this.#name, Buffer.from(signed).toString('base64url'), this.keys[0], {
       ...this.#attributes,
       maxAge: Math.ceil(lifeMs / 1_000),
     });
   }
 
-  /** Returns undefined if the cookie is missing, altered or expired. */
+  /** Returns undefined if the cookie is missing, altered, expired or ended. */
   async get(context: Context): Promise<Value | undefined> {
+    return (await this.#read(context))?.value;
+  }
+
+  /** Deletes the cookie, and makes this gateway refuse every copy of it. */
+  async end(context: Context): Promise<void> {
+    const session = await this.#read(context);
+    if (session !== undefined) this.#ended.add(session.id);
+    this.clear(context);
+  }
+
+  async #read(context: Context): Promise<{ id: string; value: Value } | undefined> {
     for (const key of this.keys) {
       const text = await getSignedCookie(context, key, this.#name);
       if (!text) continue;
       const signed = Buffer.from(text, 'base64url').toString();
-      const [name, untilMs, value] = JSON.parse(signed) as [string, number, Value];
-      return name === this.#name && untilMs > this.gateway.clock.wallMs() ? value : undefined;
+      // A cookie of release 0.10 has no id.
+      const [name, untilMs, value, id = text] = JSON.parse(signed) as [string, number, Value, string?];
+      const isValid = name === this.#name && untilMs > this.gateway.clock.wallMs() && !this.#ended.has(id);
+      return isValid ? { id, value } : undefined;
     }
     return undefined;
   }

@@ -2,19 +2,18 @@
  * The sessions of the staff site. A session is the person's own token in an encrypted cookie, because the gateway presents that token
  * to the cluster. The session keys alone therefore grant no rights, and a script in the browser cannot read the token.
  */
-import { randomBytes } from 'node:crypto';
 import type { Context } from 'hono';
 import { RailkvError } from '../../../proto/errors.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import type { Gateway } from '../gateway.js';
 import { EncryptedCookie } from './encrypted-cookie.js';
+import { EndedSessions, newSessionId } from './ended-sessions.js';
 import type { IdentitySettings } from './shop-identity.js';
 import { SESSION_MS } from './signed-cookie.js';
 import { claimsOf } from './token-sign-in.js';
 
 const ROLES: readonly CallerRole[] = ['staff', 'clerk', 'railway', 'operator'];
 const COOKIE_FORMAT = 1;
-const SIGNED_OUT_MAX = 100_000;
 
 interface Session {
   /** Absent in a cookie of release 0.9. */
@@ -34,8 +33,7 @@ export interface Employee {
 
 export class StaffSessions {
   readonly #cookie: EncryptedCookie<Session>;
-  /** The ids of the latest sessions that were ended at this gateway, because a copy of a cookie outlives its deletion. */
-  readonly #signedOut = new Set<string>();
+  readonly #signedOut = new EndedSessions();
 
   constructor(
     private readonly gateway: Pick<Gateway, 'clock' | 'log' | 'publicUrl'>,
@@ -71,7 +69,7 @@ export class StaffSessions {
     if (verifyToken === undefined) return;
     const { clock, log } = this.gateway;
     const { caller, role } = claimsOf(token, verifyToken, ROLES);
-    const session = { id: randomBytes(9).toString('base64url'), token, untilMs: clock.wallMs() + SESSION_MS };
+    const session = { id: newSessionId(), token, untilMs: clock.wallMs() + SESSION_MS };
     if (!this.#cookie.set(context, session, SESSION_MS))
       throw new RailkvError(
         'UNAUTHENTICATED',
@@ -83,7 +81,6 @@ export class StaffSessions {
   signOut(context: Context): void {
     const session = this.#cookie.get(context);
     if (session !== undefined) this.#signedOut.add(idOf(session));
-    if (this.#signedOut.size > SIGNED_OUT_MAX) this.#signedOut.delete(this.#signedOut.values().next().value!);
     this.#cookie.clear(context);
   }
 }

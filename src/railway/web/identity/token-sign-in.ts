@@ -66,8 +66,8 @@ export class TokenSignIn {
 
   /** Returns the routes under /auth. */
   app(): RoutedApp {
-    const signOut = (context: Context): Response => {
-      this.session.clear(context);
+    const signOut = async (context: Context): Promise<Response> => {
+      await this.session.end(context);
       clearVisitorCookies(context);
       return context.redirect(`${this.gateway.basePath}/`, 303);
     };
