@@ -344,6 +344,7 @@ describe('railkv status', () => {
       action: 'start',
       nodes: ['n2', 'n3'],
       command: 'railkv serve --node n2',
+      commands: ['railkv serve --node n2', 'railkv serve --node n3'],
       otherwise: { action: 'restore', nodes: [], group: 5 },
     });
     expect(ran.stdout).toContain('3 groups, 1 with a leader');

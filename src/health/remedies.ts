@@ -20,7 +20,7 @@ import { declaredLost, refusedNodes } from './nodes/lost-nodes.js';
 import { leaderNodeOf, Network } from './nodes/network.js';
 import { stateOf } from './nodes/node-state.js';
 import type { PlacementStatus } from './placement.js';
-import { startNode } from './processes/jobs.js';
+import { startStep } from './processes/jobs.js';
 import type { Step } from './step.js';
 
 /** A single peer cannot outvote a node, so either of their clocks may be the wrong one. */
@@ -116,9 +116,7 @@ export class Remedies {
   }
 
   #start(nodes: readonly string[], otherwise: Step): Step {
-    const [first] = nodes;
-    if (first === undefined) return otherwise;
-    return { action: 'start', nodes, command: startNode(first, this.view.nodes), otherwise };
+    return nodes.length === 0 ? otherwise : { ...startStep(nodes, this.view.nodes), otherwise };
   }
 
   #repairDisks(nodes: readonly string[], otherwise: Step): Step {

@@ -8,8 +8,8 @@ import { shellWord } from '../text/shell-word.js';
 export type Action =
   | { readonly action: 'wait'; readonly until: 'elected' | 'caught-up' | 'moved'; readonly group: number }
   | { readonly action: 'wait'; readonly until: 'decommissioned' }
-  /** `command` starts the first of the nodes. */
-  | { readonly action: 'start'; readonly command: string }
+  /** `commands` has one for each of the nodes, and `command` is the first of them. */
+  | { readonly action: 'start'; readonly command: string; readonly commands: readonly string[] }
   | { readonly action: 'reach-cluster' }
   | { readonly action: 'repair-disk'; readonly directory?: string }
   | { readonly action: 'free-space'; readonly directory?: string }
@@ -82,7 +82,7 @@ function sentenceOf(step: Step): string {
     case 'wait':
       return waitOf(step);
     case 'start':
-      return `start ${nodes}: ${step.command}; if ${isOne ? 'it' : 'one'} is running, read the end of its log and check its network`;
+      return `start ${nodes}: ${step.commands.join('; ')}; if ${isOne ? 'it' : 'one'} is running, read the end of its log and check its network`;
     case 'reach-cluster':
       return 'start the cluster (railkv start); if it is running, check the route to it, or name its client addresses with --cluster host:port,...';
     case 'repair-disk':

@@ -3,7 +3,7 @@
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { shellWord } from '../../text/shell-word.js';
 import type { GroupView, NodeView } from '../cluster-view.js';
-import { startNode } from '../processes/jobs.js';
+import { startStep } from '../processes/jobs.js';
 import type { Step } from '../step.js';
 
 /** The replica on a node that does not respond breaks the tie once it runs again. */
@@ -11,10 +11,9 @@ export function stepForDiverged(group: GroupView, nodes: readonly NodeView[]): S
   const away = group.members.filter((id) =>
     nodes.some(({ node, status }) => node.nodeId === id && status === undefined),
   );
-  const [first] = away;
-  return first === undefined
+  return away.length === 0
     ? { action: 'follow-procedure', nodes: group.members, procedure: procedureOf(group) }
-    : { action: 'start', nodes: away, command: startNode(first, nodes) };
+    : startStep(away, nodes);
 }
 
 function procedureOf(group: GroupView): string {

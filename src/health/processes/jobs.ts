@@ -6,6 +6,7 @@ import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type ClusterView, clusterTimeMs, type NodeView } from '../cluster-view.js';
 import type { Problem } from '../problem.js';
+import type { Step } from '../step.js';
 import type { ServiceView } from './services.js';
 
 /** A job may be this late, which leaves time for its work and for retries. */
@@ -40,6 +41,12 @@ export function startNode(nodeId: string, nodes: readonly NodeView[]): string {
   // A stopped node cannot name its cluster file, but the nodes that were created together have the same one.
   const file = nodes.find(({ node, status }) => !node.joined && status)?.status?.clusterFile;
   return `railkv serve ${file === undefined ? '' : `--config ${shellWord(file)} `}--node ${shellWord(nodeId)}`;
+}
+
+/** Returns the step that starts some nodes, of which there must be at least one. */
+export function startStep(nodeIds: readonly string[], nodes: readonly NodeView[]): Step {
+  const commands = nodeIds.map((nodeId) => startNode(nodeId, nodes));
+  return { action: 'start', nodes: nodeIds, command: commands[0]!, commands };
 }
 
 /** Returns the periodic jobs. Returns none if their records cannot be read, because that fault is reported elsewhere. */
