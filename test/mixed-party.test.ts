@@ -81,15 +81,17 @@ it("describes each ticket by its own state on the buyer's pages", async () => {
   );
   expect(page).toMatch(/ANNA Refunded .*BENN Changed .*CARL Checked /);
   expect(page).toContain(
-    'Paid ¥1,659.00 Used for the new tickets −¥500.00 Refund on its way −¥600.70 Total after refunds ¥558.30',
+    'Paid with the earlier fares −¥500.00 Paid ¥1,659.00 Refund on its way −¥600.70 Total after refunds ¥1,058.30',
   );
   expect(page).toMatch(/Tickets changed · •••• BENN · ¥47.70 .*Tickets refunded · •••• ANNA · ¥553.00/);
   expect(page).not.toMatch(/Refund tickets|Change tickets/);
-  expect(await read(shop, pageOf(changed))).toMatch(/^You are ready to travel .*BENN .*Total ¥500.00/);
+  expect(await read(shop, pageOf(changed))).toMatch(
+    /^You are ready to travel .*BENN .*Total after refunds ¥1,058.30/,
+  );
   for (const file of ['/ticket', '/calendar'])
     expect((await read(shop, pageOf(old, file))).match(/ANNA|BENN|CARL/g)).toEqual(['CARL']);
   expect(await read(shop, '/en/orders')).toContain(
-    '1 passenger · 1 refunded · 1 changed · ¥1,659.00 paid, refund of ¥600.70 · ¥500.00 used for new tickets',
+    'The whole booking: 1 refunded · ¥1,659.00 paid, refund of ¥600.70',
   );
 });
 
@@ -144,9 +146,7 @@ it('does not call a refunded ticket changed once the last ticket has ended', asy
   expect(await read(shop, pageOf(old))).toMatch(
     /^These tickets were changed or refunded .*ANNA Refunded .*BENN Changed .*CARL Refunded/,
   );
-  expect(await read(shop, '/en/orders')).toMatch(
-    /Changed or refunded .*Second class · 2 refunded · 1 changed/,
-  );
+  expect(await read(shop, '/en/orders')).toMatch(/Confirmed .*G5.*Second class · 1 passenger · 2 refunded/);
   expect((await mailsOf(old))[0]).toMatch(/^Ticket return confirmed.*Passengers: •••• CARL Order/);
 });
 
@@ -168,5 +168,7 @@ it('leads to every train of a party that has split, and reports the refund of a 
   const page = mainOf(await shop.press('Refund now'));
   expect(page).toMatch(/^2 tickets are refunded Refund for •••• DORA: ¥900.00 /);
   expect(page).toMatch(/•••• EMIL, •••• FRED G1 [^•]*•••• FRED G3 [^•]*•••• EMIL G5 .*Journey of •••• EMIL /);
-  expect(await read(shop, '/en/orders')).toMatch(/Second class · 2 passengers .*Second class · 1 passenger /);
+  expect(await read(shop, '/en/orders')).toMatch(
+    /1 passenger View the order .*1 passenger View the order .*The whole booking: 1 refunded/,
+  );
 });

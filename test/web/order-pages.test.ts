@@ -105,16 +105,14 @@ describe.skipIf(lacksBrowser)('in Chromium', () => {
       await press('in full');
       await sites.settle();
       expect(before - sites.bankBalance()).toBe(60_830);
-      expect(await open(staffPath(order), originOf(1))).toMatch(
-        /Fee for an earlier change ¥55.30.*Refund paid ¥608.30/,
-      );
-      expect(await openOrder(order)).toContain('Refunded −¥608.30 Total after refunds ¥0.00');
+      expect(await open(staffPath(order), originOf(1))).toMatch(/Paid ¥1,106.00 Refund paid ¥1,106.00/);
+      expect(await openOrder(order)).toContain('Refunded −¥1,106.00 Total after refunds ¥0.00');
     });
 
     it('includes that fee when the new train is cancelled', async () => {
       const order = await changed();
       await sites.cancelTrain('G5');
-      expect(await openOrder(order)).toMatch(/Change fee: ¥55.30 was returned.*Refunded −¥608.30/);
+      expect(await openOrder(order)).toMatch(/Change fee: ¥55.30 was returned.*Refunded −¥1,106.00/);
       expect(await tab.faults()).toEqual([]);
     });
 
@@ -270,8 +268,9 @@ describe.skipIf(lacksBrowser)('in Chromium', () => {
 
     it('shows the whole document number before the payment, and only then', async () => {
       await open(FORM);
-      expect(await submit('11010119900307123')).toContain('11010119900307123 (17 characters)');
+      expect(await submit('11010119900307123')).toContain('these 17 characters: 11010119900307123');
       expect(await tab.faults()).toEqual([]);
+      expect(await page.evaluate("document.querySelector('dd.reference').offsetHeight < 30")).toBe(true);
       const [order] = (await sim.sales.orders(ALICE)).orders;
       await press('Change passengers or seats', 'link');
       await page.locator('#document-0').fill('99010119900307123');

@@ -9,7 +9,7 @@ import type { BuyerOrder, Ride } from '../../src/railway/web/sales/sales.js';
 import { shopApp } from '../../src/railway/web/shop/app.js';
 import { publishLater } from '../sim/sample-commands.js';
 import { runOf } from '../sim/split-world.js';
-import { FARE, headerIdentity, type SimGateway, simGateway, staffSiteOf } from './sim-gateway.js';
+import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway, staffSiteOf } from './sim-gateway.js';
 
 export const ALICE = { name: 'alice' };
 const STATIONS = ['VNP', 'JNK', 'NKH', 'AOH'];
@@ -85,6 +85,34 @@ export class SimSites {
     const { sales } = this.sim;
     await sales.refund(ALICE, id, (await sales.quoteRefund(ALICE, id, passengers)).back, passengers);
     await this.settle();
+  }
+
+  /** Sells out G5, G7 or G9, and returns a function that frees its seats. */
+  async fill(train: string): Promise<() => Promise<void>> {
+    const { tickets } = this.sim.railway;
+    const passengers = [...'vwxyz'];
+    const { reference } = await tickets.hold({
+      ...JOURNEY,
+      train,
+      class: 'second',
+      passengers,
+      holdMs: 3_600_000,
+      noPrice: true,
+    });
+    await this.settle();
+    return async () => {
+      await tickets.cancel(reference);
+      await this.settle();
+    };
+  }
+
+  /** Joins the waitlist of some trains with one passenger, and prepays. The first train takes the payment. */
+  async wait(...trains: string[]): Promise<BuyerOrder> {
+    const { sales, gateway } = this.sim;
+    const request = { key: gateway.newKey(), passengers: partyOf(1), price: FARE };
+    return await this.pay(
+      await sales.placeWaiting(ALICE, { ...request, choices: trains.map((train) => rideOn(train)) }),
+    );
   }
 
   async cancelTrain(train: string): Promise<void> {

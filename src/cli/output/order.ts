@@ -7,7 +7,7 @@ import {
   type TicketStatus,
   ticketStatusOf,
 } from '../../railway/sales/booking/status.js';
-import type { OrderView } from '../../railway/sales/order-view.js';
+import { crossesTimeZones, type OrderView } from '../../railway/sales/order-view.js';
 import { daysBetween } from '../../rules/dates.js';
 import { payerLink } from '../../rules/orders/order-links.js';
 import { DIRECT } from '../../rules/orders/sellers.js';
@@ -86,12 +86,13 @@ export function orderJson(view: OrderView): Json {
 }
 
 /** Formats the train, date, stations and times: `G1  2026-12-01  北京南 09:00 - 上海虹桥 13:48`. */
-function journeyLine({ order, fromZone, toZone }: OrderView): string {
+function journeyLine(view: OrderView): string {
+  const { order, fromZone, toZone } = view;
   const departs = dateIn(fromZone, order.departureMs);
   return [
     order.run.train,
     departs,
-    `${order.from.name} ${timeIn(fromZone, order.departureMs)} - ${order.to.name} ${timeOfDay(toZone, departs, order.arrivalMs)}`,
+    `${order.from.name} ${timeIn(fromZone, order.departureMs)} - ${order.to.name} ${timeOfDay(toZone, departs, order.arrivalMs)}${crossesTimeZones(view) ? ' (local times)' : ''}`,
     order.class,
   ].join('  ');
 }

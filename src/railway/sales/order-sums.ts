@@ -1,21 +1,23 @@
 /**
- * The sums of an order or of a journey's orders, which the shop and the staff site only format. Amounts are integers in the currency's
- * smallest unit. They always add up: `paid` + `changeFees` = `moved` + `returned` + `pending` + `failed` + `kept`.
+ * The money of a booking, which the shop and the staff site only format. Amounts are integers in the currency's smallest unit. Once the
+ * booking is paid, they add up twice: its fares - `reused` + `surplus` = `paid` = `moved` + `returned` + `pending` + `failed` + `kept`.
  */
 import type { Order } from '../../client/index.js';
 import { CHANGE_FEE, legShares, payerLink } from '../../rules/orders/order-links.js';
 import { earlierChangeFees, owedChangeFees } from './booking/change-fees.js';
-import { changedFrom, changedTo, successorsOf } from './booking/links.js';
+import { changedTo, isFunded, successorsOf } from './booking/links.js';
 import type { OrderView, RefundView } from './order-view.js';
 import { sum } from './rules/refund-quote.js';
 
-export interface OrderSums {
-  /** The price of the tickets, in which a changed ticket counts once. */
+export interface BookingSums {
+  /** The fares of all tickets, less `reused`. */
   readonly price: number;
+  /** The old fares that have paid for new tickets, after a change or on the waitlist. */
+  readonly reused: number;
+  /** The payments that have bought no ticket, such as a second one. They are refunded. */
+  readonly surplus: number;
   readonly paid: number;
-  /** The fees that earlier orders have kept for a change, and that are refunded with these tickets. */
-  readonly changeFees: number;
-  /** The amount that has paid for the new tickets of other orders. */
+  /** The old fares that have paid for an order that is archived. */
   readonly moved: number;
   /** The refunds that have reached the buyer, that are on their way, and that need an operator. */
   readonly returned: number;
@@ -26,74 +28,106 @@ export interface OrderSums {
   readonly fees: number;
 }
 
+export interface BookingRefund<View extends OrderView> extends RefundView {
+  /** The order that has the refund's record. */
+  readonly of: View;
+  /**
+   * What is returned: `tickets`, the rest of the old fares after a `change`, a `change-fee`, the rest of a waitlist's `prepayment`, a
+   * `second-payment` for one order, or the payment for a reservation that was `corrected`.
+   */
+  readonly cause: 'tickets' | 'change' | 'change-fee' | 'prepayment' | 'second-payment' | 'corrected';
+}
+
+export interface BookingMoney<View extends OrderView> {
+  /** Undefined if the booking has no price. */
+  readonly currency: string | undefined;
+  readonly sums: BookingSums;
+  /** Each refund once, in any currency. */
+  readonly refunds: readonly BookingRefund<View>[];
+}
+
 /** A refund that an operator has settled in another way counts as returned. */
-const outcomeOf = ({ state, note }: RefundView): RefundView['state'] => (note === undefined ? state : 'back');
+export const outcomeOf = ({ state, note }: RefundView): RefundView['state'] =>
+  note === undefined ? state : 'back';
 
-export const hasFailedRefund = ({ refunds }: OrderView): boolean =>
-  refunds.some((refund) => outcomeOf(refund) === 'failed');
-
-const isAmong = (views: readonly OrderView[], reference: string): boolean =>
-  views.some(({ order }) => order.reference === reference);
-
-/** @param linked The result of `readLinked`. Without it, the sums omit the change fees that earlier orders refund. */
-export function sumsOf(views: readonly OrderView[], linked: readonly Order[] = []): OrderSums {
-  const total = (of: (view: OrderView) => number): number => sum(views.map(of));
-  const changeFees = changeFeeRefunds(views, linked);
-  const refunds = views.flatMap((view) => view.refunds.filter(({ currency }) => currency === view.currency));
+/** @param counted The part of `all` whose fares make up the price. */
+export function moneyOf<View extends OrderView>(
+  all: readonly View[],
+  counted: readonly View[],
+): BookingMoney<View> {
+  const currency = counted[0]?.currency;
+  const orders = all.map(({ order }) => order);
+  const refunds = all.flatMap((of) => [
+    ...of.refunds.map((refund) => ({ ...refund, of, cause: causeOf(of.order, refund) })),
+    ...unrecordedFeeRefunds(of, orders),
+  ]);
   const refunded = (state: RefundView['state']): number =>
-    sum([...refunds, ...changeFees].flatMap((refund) => (outcomeOf(refund) === state ? refund.amount : [])));
-  const successors = views.flatMap(({ order }) => successorsOf(order));
-  const moved = sum(successors.flatMap(({ reference, amount }) => (isAmong(views, reference) ? [] : amount)));
-  const paid = total((view) => view.paid) + moved;
-  const kept = total((view) => view.paid - view.refunded);
-  const fares = total(({ order, tickets }) =>
-    order.money?.state === 'paid'
-      ? sum(tickets.flatMap(({ state, fare }) => (state === 'sold' || state === 'held' ? fare : [])))
-      : 0,
-  );
-  const isDroppedChange = ({ order }: OrderView): boolean =>
-    views.length > 1 && changedFrom(order) !== undefined && order.money?.state !== 'paid';
+    sum(
+      refunds.flatMap((refund) =>
+        refund.currency === currency && outcomeOf(refund) === state ? refund.amount : [],
+      ),
+    );
+  const [returned, pending, failed] = [refunded('back'), refunded('owed'), refunded('failed')];
+  const targetOf = (reference: string): Order | undefined =>
+    orders.find((order) => order.reference === reference);
+  const successors = orders.flatMap(successorsOf);
+  const reused = sum(successors.flatMap(({ reference, amount }) => (targetOf(reference) ? amount : [])));
+  const moved = sum(successors.map(({ amount }) => amount)) - reused;
+  // Money that is on its way between two orders is in the `paid` of neither.
+  const inTransit = orders
+    .flatMap(({ links = [] }) => links)
+    .filter(({ reference }) => (targetOf(reference)?.money?.state ?? 'paid') !== 'paid');
+  const paid = sum(all.map((view) => view.paid)) + moved + sum(inTransit.map(({ amount }) => amount));
+  const funded = counted.filter(({ order }) => isFunded(order, orders)).flatMap(({ tickets }) => tickets);
+  const price = sum(counted.flatMap(({ tickets }) => tickets.map(({ fare }) => fare))) - reused;
+  const kept = paid - moved - returned - pending - failed;
+  const valid = sum(funded.flatMap(({ state, fare }) => (state === 'sold' || state === 'held' ? fare : [])));
+  const surplus = funded.length > 0 ? Math.max(0, paid - price) : 0;
   return {
-    price: successors.length > 0 ? paid : total((view) => (isDroppedChange(view) ? 0 : view.price)),
-    paid,
-    changeFees: sum(changeFees.map(({ amount }) => amount)),
-    moved,
-    returned: refunded('back'),
-    pending: refunded('owed'),
-    failed: refunded('failed'),
-    kept,
-    fees: Math.max(0, kept - fares),
+    currency,
+    refunds,
+    sums: {
+      price,
+      reused,
+      surplus,
+      paid,
+      moved,
+      returned,
+      pending,
+      failed,
+      kept,
+      fees: Math.max(0, kept - valid),
+    },
   };
 }
 
-/** The change fees that orders outside `views` refund. A fee whose refund the payment service has yet to record is pending. */
-function changeFeeRefunds(views: readonly OrderView[], linked: readonly Order[]): RefundView[] {
-  return views.flatMap(({ order, currency = '' }) =>
-    earlierChangeFees(order, owedChangeFees(order), linked)
-      .filter(({ old }) => !isAmong(views, old.reference))
-      .map(({ passengerId, amount, refund = { number: 0, payment: '', state: 'owed' } }) => ({
-        ...refund,
-        amount,
-        currency,
-        passengers: [passengerId],
-        waiver: CHANGE_FEE,
-      })),
-  );
+function causeOf(
+  order: Order,
+  { waiver, passengers, payment }: RefundView,
+): BookingRefund<OrderView>['cause'] {
+  if (waiver === CHANGE_FEE) return CHANGE_FEE;
+  if (order.correctedBy !== undefined) return 'corrected';
+  if (order.money?.state === 'paid' && payment !== order.money.payment) return 'second-payment';
+  if (passengers?.some((id) => changedTo(order, id))) return 'change';
+  return successorsOf(order).some(({ kind }) => kind === 'choice') ? 'prepayment' : 'tickets';
 }
 
-/** The refunds that concern an order's tickets but belong to earlier orders: that of the change itself, and those of change fees. */
-export function earlierRefunds(view: OrderView, linked: readonly Order[]): RefundView[] {
-  const { order, currency = '' } = view;
-  const old = linked.find(({ reference }) => reference === changedFrom(order)?.reference);
-  const ofChange = old?.money?.debts.filter(
-    ({ waiver, passengers }) =>
-      waiver !== CHANGE_FEE && passengers?.some((id) => changedTo(old, id)?.reference === order.reference),
-  );
-  return [
-    ...(ofChange ?? []).map((refund) => ({ ...refund, currency })),
-    ...changeFeeRefunds([view], linked),
-  ];
-}
+/** The change fees that are due with the refund of an order's tickets, but that the payment service has yet to record in the earlier order. */
+const unrecordedFeeRefunds = <View extends OrderView>(
+  of: View,
+  orders: readonly Order[],
+): BookingRefund<View>[] =>
+  earlierChangeFees(of.order, owedChangeFees(of.order), orders)
+    .filter(({ refund }) => refund === undefined)
+    .map(({ amount }) => ({
+      number: 0,
+      payment: '',
+      state: 'owed',
+      amount,
+      currency: of.currency ?? '',
+      of,
+      cause: CHANGE_FEE,
+    }));
 
 export interface WrongPayment {
   readonly amount: number;

@@ -9,6 +9,7 @@ import { currencyOfChange } from '../../client/currency.js';
 import type { Order, OrderChange, OrderLink, PlacedOrder, RefundRecord, Ticket } from '../../client/index.js';
 import { legShares, payerLink } from '../../rules/orders/order-links.js';
 import { hasDeparted } from '../../rules/trains/expected-times.js';
+import { timeIn } from '../../text/time-zones.js';
 import { movableUntilMs } from './booking/itinerary-breaks.js';
 import { hasChangeLeft } from './booking/links.js';
 import { type OrderStatus, statusOf } from './booking/status.js';
@@ -152,6 +153,10 @@ export function payByOf(order: Order): number | undefined {
 export const isConfirming = (order: Order): boolean =>
   order.links?.some(({ pending, amount }) => pending && amount > 0) === true ||
   (order.state === 'held' && payerLink(order)?.kind === 'change');
+
+/** Whether the clocks at the two ends of a journey differ, so that its times alone do not give its duration. */
+export const crossesTimeZones = ({ order, fromZone, toZone }: OrderView): boolean =>
+  timeIn(fromZone, order.arrivalMs) !== timeIn(toZone, order.arrivalMs);
 
 /** Whether the provider may have received a payment that the stored order does not show yet. */
 export const awaitsProvider = ({ money }: Order): boolean =>

@@ -30,7 +30,7 @@ export interface EarlierChangeFee extends ChangeFee {
   readonly refund: RefundRecord | undefined;
 }
 
-/** Returns the fees for all changes that have led to these tickets. @param linked The result of `readLinked`. */
+/** Returns the fees for all changes that have led to these tickets. @param linked The orders of the booking. */
 export function earlierChangeFees(
   order: Order,
   passengers: readonly string[],

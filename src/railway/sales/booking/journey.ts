@@ -1,9 +1,8 @@
 /** The orders of one journey, for everything that shows it whole: its ticket file, its total and its refund. */
 
-import type { Order, RailkvClient, RefundQuote } from '../../../client/index.js';
+import { type Order, type RailkvClient, RailkvError, type RefundQuote } from '../../../client/index.js';
 import { type OrderView, type ReadOrder, viewOrder } from '../order-view.js';
 import { faresOf, sum } from '../rules/refund-quote.js';
-import { successorsOf } from './links.js';
 import { isOrderGone, isRetired } from './read.js';
 
 /**
@@ -15,16 +14,21 @@ export async function readJourney<Read extends ReadOrder>(
   start: Read,
   read: (reference: string) => Promise<Read>,
 ): Promise<Read[]> {
-  return start.booking?.kind === 'itinerary' ? await readLinked(start, read) : [start];
+  if (start.booking?.kind !== 'itinerary') return [start];
+  const { found, failures } = await followLinks([start], read);
+  const [failure] = failures.values();
+  if (failure !== undefined) throw failure;
+  return found;
 }
 
-/** Returns every order that links of any kind lead to from `start`, and `start` itself, by departure. */
-export async function readLinked<Read extends ReadOrder>(
-  start: Read,
+/** Returns the given orders and all that their links lead to, by departure, with the error of each that cannot be read at the moment. */
+export async function followLinks<Read extends ReadOrder>(
+  starts: readonly Read[],
   read: (reference: string) => Promise<Read>,
-): Promise<Read[]> {
-  const seen = new Set([start.order.reference]);
+): Promise<{ found: Read[]; failures: Map<string, RailkvError> }> {
+  const seen = new Set(starts.map(({ order }) => order.reference));
   const found: Read[] = [];
+  const failures = new Map<string, RailkvError>();
   const visit = async (each: Read): Promise<void> => {
     found.push(each);
     const links = (each.order.links ?? []).filter(({ reference }) => !seen.has(reference));
@@ -32,15 +36,15 @@ export async function readLinked<Read extends ReadOrder>(
     await Promise.all(
       links.map(({ reference }) =>
         read(reference).then(visit, (error: unknown) => {
-          if (!isOrderGone(error) && !isRetired(error)) throw error;
+          if (!(error instanceof RailkvError)) throw error;
+          if (!isOrderGone(error) && !isRetired(error)) failures.set(reference, error);
         }),
       ),
     );
   };
-  await visit(start);
-  return found.sort(
-    ({ order: a }, { order: b }) => a.departureMs - b.departureMs || a.createdMs - b.createdMs,
-  );
+  await Promise.all(starts.map(visit));
+  found.sort(({ order: a }, { order: b }) => a.departureMs - b.departureMs || a.createdMs - b.createdMs);
+  return { found, failures };
 }
 
 /** Reads the rest of an order's journey from the order service, with barcodes. */
@@ -63,15 +67,15 @@ const isGivenUp = ({ quote }: QuotedTickets): boolean =>
   quote.waiver === 'delayed' || quote.waiver === 'retimed';
 
 /**
- * Divides the passengers of a leg into those whose fee is waived and the others, because one refund has one fee rate. They differ
+ * Divides the passengers of a leg into those whose fee is waived and the others, because one refund or change has one fee rate. They differ
  * if only some have changed to a train that is disrupted.
  * @param all The refunds that are made together.
  * @returns undefined if one refund is right for all passengers
  */
 export function byWaiver(
   order: Order,
-  { passengers, quote }: QuotedTickets,
-  all: readonly QuotedTickets[],
+  { passengers, quote }: { readonly passengers: readonly string[]; readonly quote: Pick<RefundQuote, 'fee'> },
+  all: readonly QuotedTickets[] = [],
 ): string[][] | undefined {
   const isWaived = (id: string): boolean =>
     all.some((part) => isGivenUp(part) && part.passengers.includes(id)) ||
@@ -96,24 +100,4 @@ export function refundedTogether<Part extends QuotedTickets>(parts: readonly Par
         }
       : part;
   return [...givenUp, ...parts.filter((part) => !givenUp.includes(part)).map(waived)];
-}
-
-/** A single order, or the legs of an itinerary in order of travel. */
-export type Trip<Read extends ReadOrder> = readonly (Read & { readonly isReturn: boolean })[];
-
-/** Groups the legs of each itinerary, by departure. If all passengers of a leg have changed together, the new order takes its place. */
-export function tripsOf<Read extends ReadOrder>(orders: readonly Read[]): Trip<Read>[] {
-  const replacementOf = (order: Order): string | undefined =>
-    successorsOf(order).find(({ passengers }) => passengers?.length === order.tickets.length)?.reference;
-  const replaced = new Map(orders.map(({ order }) => [replacementOf(order), order]));
-  const trips = new Map<string, Trip<Read>>();
-  for (const placed of orders.toSorted((a, b) => a.order.departureMs - b.order.departureMs)) {
-    let first = placed.order;
-    while (replaced.has(first.reference)) first = replaced.get(first.reference)!;
-    const link = replacementOf(placed.order) ? undefined : first.links?.find(({ kind }) => kind === 'leg');
-    const toPrimary = link?.role === 'secondary' ? link : undefined;
-    const key = link ? (toPrimary ?? first).reference : `single ${placed.order.reference}`;
-    trips.set(key, [...(trips.get(key) ?? []), { ...placed, isReturn: toPrimary?.returning === true }]);
-  }
-  return [...trips.values()];
 }

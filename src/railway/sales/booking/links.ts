@@ -9,6 +9,15 @@ export const placedLinks = ({ links = [] }: Order): readonly OrderLink[] =>
 export const changedFrom = (order: Order): OrderLink | undefined =>
   placedLinks(order).find(({ kind }) => kind === 'change');
 
+/** The reference of the order whose place this one is to take: the old order of a change, or the request of a choice on the waitlist. */
+export const replacedReference = ({ links }: Order): string | undefined =>
+  links?.find(({ kind, role }) => role === 'secondary' && kind !== 'leg')?.reference;
+
+/** Whether an order is paid, or one of the others has forwarded its money, which takes a moment to arrive. */
+export const isFunded = ({ money, reference }: Order, others: readonly Order[]): boolean =>
+  money?.state === 'paid' ||
+  others.some(({ links }) => links?.some((link) => link.reference === reference && link.amount > 0));
+
 /** The link to the order that has replaced a passenger's ticket. */
 export const changedTo = ({ links }: Order, passenger: string): OrderLink | undefined =>
   links?.find(({ kind, passengers }) => kind === 'change' && passengers?.includes(passenger));

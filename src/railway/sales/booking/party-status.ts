@@ -13,19 +13,40 @@ export interface PartyWarning {
   readonly passengers: readonly string[];
 }
 
+export interface PartyStatus {
+  /** Which passengers cannot travel as booked, with broken connections first. */
+  readonly warnings: readonly PartyWarning[];
+  /** By an order's reference, the passengers who can change or refund their tickets without a fee because a connection is broken. */
+  readonly free: ReadonlyMap<string, readonly string[]>;
+}
+
 export const partyOf = (orders: readonly Order[]): string[] => [
   ...new Set(orders.flatMap(({ tickets }) => tickets.map(({ passengerId }) => passengerId))),
 ];
 
-/** Returns which passengers cannot travel as booked, with broken connections first. @param orders The result of `readLinked`. */
-export async function partyWarnings(orders: readonly Order[], nowMs: number): Promise<PartyWarning[]> {
+/** The passengers who travel on an order's train, or who wanted to when the order ended. Those who had left it earlier do not count. */
+export function passengersOf(order: Order): readonly string[] {
+  const { state, withdrawn, tickets, changes } = order;
+  const withdrawal =
+    withdrawn === undefined ? undefined : changes?.findLast(({ kind }) => kind === 'withdrawn');
+  return (
+    withdrawal?.passengers ??
+    tickets.flatMap((ticket) =>
+      ticket.state === state && !changedTo(order, ticket.passengerId) ? ticket.passengerId : [],
+    )
+  );
+}
+
+export async function partyStatusOf(orders: readonly Order[], nowMs: number): Promise<PartyStatus> {
   const reader = readerOf(orders, nowMs);
   const party = partyOf(orders);
   const leg = orders.find(({ links }) => links?.some(({ kind }) => kind === 'leg'));
   const brokenAt = new Map<string, Order | undefined>();
+  const free = new Map<string, string[]>();
   for (const passenger of party) {
     const broken = leg && (await reader.itineraryBreaks(leg, [passenger]));
     if (broken?.free.length) brokenAt.set(passenger, broken.breaks[0]?.at);
+    for (const { order } of broken?.free ?? []) free.getOrInsert(order.reference, []).push(passenger);
   }
   const broken = orders.map(
     (at): PartyWarning => ({ kind: 'broken', at, passengers: party.filter((id) => brokenAt.get(id) === at) }),
@@ -39,17 +60,15 @@ export async function partyWarnings(orders: readonly Order[], nowMs: number): Pr
         passengers: strandedOf(at).filter((id) => brokenAt.get(id) !== at && !hasMovedOn(id, at, orders)),
       }),
     );
-  return [...broken, ...cancelled].filter(({ passengers }) => passengers.length > 0);
+  return { warnings: [...broken, ...cancelled].filter(({ passengers }) => passengers.length > 0), free };
 }
 
 /** The passengers whose paid tickets the railway has withdrawn or suspended. */
 function strandedOf(order: Order): readonly string[] {
-  const { state, withdrawn, suspension, tickets, changes = [] } = order;
-  if (withdrawn !== undefined && state === 'refunded')
-    return changes.find(({ kind }) => kind === 'withdrawn')?.passengers ?? partyOf([order]);
-  return tickets
-    .filter((ticket) => suspension && ticket.state === 'sold')
-    .map(({ passengerId }) => passengerId);
+  const { state, withdrawn, suspension } = order;
+  const isStranded =
+    state === 'sold' ? suspension !== undefined : state === 'refunded' && withdrawn !== undefined;
+  return isStranded ? passengersOf(order) : [];
 }
 
 /** An order has no link to a change that was paid after its withdrawal, so the other orders are searched too. */

@@ -54,6 +54,10 @@ export const TICKET_TEXTS = {
     (name: string) => `${name} line`,
     (name) => `${name} 线`,
   ),
+  localTimes: both(
+    'The stations are in different time zones, and each time is local.',
+    '两站位于不同时区，所示均为当地时间。',
+  ),
   summerTime: both('summer time', '夏令时'),
   winterTime: both('winter time', '冬令时'),
   towards: both(

@@ -10,7 +10,7 @@ import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { bookingCode } from '../booking-code.js';
 import { type Brand, DEFAULT_BRAND, linksOf, paletteOf } from '../brand.js';
 import { orderIdOf } from '../ids.js';
-import type { OrderView, TicketView } from '../order-view.js';
+import { crossesTimeZones, type OrderView, type TicketView } from '../order-view.js';
 import { PublicError } from '../public-error.js';
 import { FORMAT_IN } from '../texts/format.js';
 import { type Language, LOCALES } from '../texts/language.js';
@@ -183,7 +183,7 @@ ${barcode && html`<div style="padding:8px;border-bottom:2px dashed #d9e0e8"><div
 <div style="padding:16px">${sign && html`<p style="margin:0 0 4px;${MUTED}">${sign}</p>`}
 <table ${TABLE}><tr>${stop(order.from, fromZone, order.departureMs, order.delay?.departureS, 'left')}
 <td align="center" valign="top" style="padding-top:4px"><b style="display:block;color:${primary};border-bottom:2px solid ${primary}">${shownTrainName(order)}</b><span style="${MUTED}">${format.duration(order.arrivalMs - order.departureMs)}</span></td>
-${stop(order.to, toZone, order.arrivalMs, order.delay?.arrivalS, 'right')}</tr></table>
+${stop(order.to, toZone, order.arrivalMs, order.delay?.arrivalS, 'right')}</tr></table>${crossesTimeZones(view) && html`<p style="margin:8px 0 0;${MUTED}">${texts.localTimes}</p>`}
 <table ${TABLE} style="margin-top:16px;border-radius:8px;background:${tint};color:${primary}"><tr>${fact(texts.coach, coach, 20)}${fact(texts.seat, seat, 20)}${fact(texts.seatClass, format.seatClass(order.class), 20)}</tr></table>
 <table ${TABLE}><tr>${fact(texts.passenger, style.passengerOf(passengerId), 15)}${fact(format.fareKind(kind), currency === undefined ? '–' : unbroken(format.money(fare, currency)), 15)}${fact(texts.bookingCode, unbroken(bookingCode(order.orderId)), 15)}</tr></table>
 <p style="margin:4px 0 0;${MUTED}">${barcode ? texts.showTicket : texts.showId}<br><span style="font-size:11px;word-break:break-all">${referenceMarkup(order.reference)}</span></p>

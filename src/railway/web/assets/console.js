@@ -67,7 +67,9 @@ async function update() {
   return '';
 }
 
-function showConnection(failure = '') {
+function showConnection(fault = '') {
+  const isOutdated = document.body.classList.contains('outdated');
+  const failure = fault || (isOutdated && 'Not live: the console cannot read the cluster');
   const text = isPaused ? 'Paused' : failure || 'Live';
   if (connection.textContent !== text) connection.textContent = text;
   connection.dataset.connection = isPaused ? 'paused' : failure ? 'lost' : 'live';

@@ -85,9 +85,13 @@
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
     if (response.redirected) location.assign(response.url); // The session has ended.
-    return new DOMParser()
-      .parseFromString(await response.text(), 'text/html')
-      .querySelector('#verdict > .verdict');
+    const page = new DOMParser().parseFromString(await response.text(), 'text/html');
+    const [found, problem] = ['#verdict > .verdict', '.problem'].map((each) => page.querySelector(each));
+    if (found || !problem) return found;
+    // An error page has no verdict, but it names the cause.
+    const unknown = document.getElementById('unreachable').content.firstElementChild.cloneNode(true);
+    unknown.querySelector('.notice').replaceWith(problem);
+    return unknown;
   }
 
   form.addEventListener('submit', (event) => {

@@ -96,6 +96,18 @@ describe('the overview', () => {
     expect(mapOn(page)).toHaveLength(4);
   });
 
+  it.each([[['n2', 'n3']], [['n1', 'n2', 'n3']]])('has the command that starts each of %s', async (down) => {
+    const fake = await started();
+    for (const node of down) fake.down.add(node);
+    await fake.clock.advance(60_000);
+    const page = await fake.page('/');
+    const [remedy = ''] = /<ol class="remedy".*?<\/ol>/s.exec(page) ?? [];
+    expect(commandsOn(remedy).slice(0, down.length)).toEqual(
+      down.map((node) => `railkv serve --node ${node}`),
+    );
+    expect(page.includes('<body class="console outdated">')).toBe(down.length === 3);
+  });
+
   it('does not wait for a cluster that hangs', async () => {
     const fake = await started();
     fake.delayMs = 3_600_000;
@@ -109,7 +121,7 @@ describe('the overview', () => {
     const fake = await started((each) => each.down.add('n1').add('n2').add('n3'));
     const response = await fake.request('/');
     expect(response.status).toBe(503);
-    expect(textOf(await response.text())).toContain('The latest attempt failed: no node responds');
+    expect(textOf(await response.text())).toContain('The cluster is unavailable: no node responds');
   });
 });
 

@@ -6,6 +6,7 @@ import { escapeControlsInLines } from '../../../text/escape.js';
 import type { Content, Page, Screen } from './page.js';
 import { ago } from './parts/elements.js';
 import { remedy } from './parts/problem-list.js';
+import { pollProblemOf } from './problem.js';
 import type { Reading } from './shared-read.js';
 
 /** The sections of the navigation, each with the path of its 16 by 16 icon. */
@@ -52,7 +53,7 @@ export async function renderPage(frame: Frame, { title, lead, body }: Screen): P
   <script defer src="${link('/assets/uPlot.iife.min.js')}"></script>
   <script type="module" src="${link('/assets/console.js')}"></script>
 </head>
-<body class="console">
+<body class="console${reading.failure && ' outdated'}">
   <header class="side">
     <a class="skip" href="#main">Skip to the content</a>
     <a class="brand" href="${link('/')}"><img src="${link('/assets/icon.svg')}" alt="" width="28" height="28"><b>railkv</b> console</a>
@@ -82,9 +83,10 @@ export async function renderPage(frame: Frame, { title, lead, body }: Screen): P
 
 function silence({ value, ageMs, failure }: Reading<ClusterStatus>): Content {
   if (failure === undefined) return undefined;
+  const { cause, next } = pollProblemOf(failure, value);
   return html`<div class="verdict bad" data-key="silence">
     <p role="alert"><b>The console cannot read the cluster</b></p>
-    <p>${value && html`This page shows the last view, which was read ${ago(ageMs)}.`} The latest attempt failed: ${failure.message}</p>
-    ${remedy('check that the nodes are running, and that the console can reach them: railkv status')}
+    <p>${value && html`This page shows the last view, which was read ${ago(ageMs)}.`} ${cause}</p>
+    ${remedy(next)}
   </div>`;
 }

@@ -27,10 +27,11 @@ import type { Work } from '../../../proto/services.js';
 import { DOCUMENT_SHAPE } from '../../../rules/orders/passenger-document.js';
 import { isPassOf } from '../../../rules/orders/room-pass.js';
 import { SHOP } from '../../../rules/orders/sellers.js';
+import { readBookings } from '../../sales/booking/booking-view.js';
 import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
-import { hasReason, invalidField, PublicError } from '../../sales/public-error.js';
+import { hasReason, invalidField, PublicError, withFacts } from '../../sales/public-error.js';
 import { passesByRoom } from '../../sales/purchase.js';
 import { refundOnce } from '../../sales/refund.js';
 import type { Language } from '../../sales/texts/language.js';
@@ -41,6 +42,7 @@ import type { Catalogue } from './catalogue.js';
 import { GatewayGates, type NewOrder } from './order-gates.js';
 import type {
   BookingRequest,
+  BuyerBooking,
   BuyerOrder,
   BuyerOrderPage,
   ItineraryOrder,
@@ -188,6 +190,26 @@ export class Sales {
   /** Returns all orders of the journey to which an order belongs, as `readJourney` does. */
   journey(buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[]> {
     return readJourney(placed, (reference) => this.order(buyer, orderIdOf(reference)));
+  }
+
+  /**
+   * Returns the bookings of some orders, as `readBookings` does. It reads only the linked orders that did not come with them.
+   * @param unanswered The ids of the orders that have just failed to load, for which a page must not wait again.
+   */
+  bookings(
+    buyer: Buyer,
+    { orders, unanswered }: BuyerOrderPage,
+    recent?: readonly BuyerOrder[],
+  ): Promise<BuyerBooking[]> {
+    const included = orders.flatMap(({ booking }) => booking?.orders ?? []);
+    const read = async (reference: string): Promise<BuyerOrder> => {
+      if (unanswered.includes(orderIdOf(reference)))
+        throw new RailkvError('UNREACHABLE', `the linked order ${reference} cannot be read at the moment`);
+      const order = included.find((each) => each.reference === reference);
+      const options = { ...OPTIONAL_READ, buyer: buyer.name, skipProvider: true };
+      return this.#view(order ? { order } : await this.gateway.railkv.orders.get(reference, options));
+    };
+    return readBookings(orders, read, this.gateway.clock.wallMs(), recent);
   }
 
   /** Returns the brand, the link and the station names with which a ticket file or a calendar entry shows the order. */
@@ -375,12 +397,25 @@ export class Sales {
     if (at >= 0) throw invalidField(`passengers[${at}].document`, `a document number has ${DOCUMENT_SHAPE}`);
     const documents = passengers.flatMap(({ document }) => document ?? []);
     const ids = documents.length === 0 ? [] : [...(await this.gateway.railkv.orders.passengerIds(documents))];
-    return passengers.map(({ document, id, kind, seat, preference }) => ({
+    const identified = passengers.map(({ document, id, kind, seat, preference }) => ({
       id: (document === undefined ? id : ids.shift()) ?? '',
       ...(kind && { kind }),
       ...(seat && { seat }),
       ...(preference && { preference }),
     }));
+    const repeated = passengers.findLastIndex(
+      ({ document }, row) =>
+        document !== undefined &&
+        identified.some(({ id }, other) => other !== row && id === identified[row]?.id),
+    );
+    if (repeated < 0) return identified;
+    throw new PublicError(
+      'INVALID_REQUEST',
+      'another passenger of this order has the same document: name each passenger once',
+      {
+        metadata: { field: `passengers[${repeated}].document`, rule: 'repeatedPassenger' },
+      },
+    );
   }
 
   #view(placed: ReadOrder): BuyerOrder {
@@ -392,11 +427,7 @@ export class Sales {
 function withOrderId(error: unknown): unknown {
   const reference = error instanceof RailkvError ? error.metadata['reference'] : undefined;
   if (!(error instanceof RailkvError) || reference === undefined) return error;
-  const named = new RailkvError(error.reason, error.message, {
-    metadata: { ...error.metadata, orderId: orderIdOf(reference) },
-    retryAfterMs: error.retryAfterMs,
-    cause: error.cause,
-  });
+  const named = withFacts(error, { orderId: orderIdOf(reference) });
   return error.order ? withOrder(named, error.order) : named;
 }
 

@@ -1,5 +1,6 @@
 /** The requests and results of `Sales`. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch. */
 import type { JoinedRoom, PassStanding, Station } from '../../../client/index.js';
+import type { BookingView } from '../../sales/booking/booking-view.js';
 import type { OrderView } from '../../sales/order-view.js';
 
 export type {
@@ -80,6 +81,8 @@ export interface PassState extends JoinedRoom {
 export interface BuyerOrder extends OrderView {
   readonly id: string;
 }
+
+export type BuyerBooking = BookingView<BuyerOrder>;
 
 export interface BuyerOrderPage {
   /** The orders, newest first. Archived orders are left out, so a page may be short or empty although `next` is present. */

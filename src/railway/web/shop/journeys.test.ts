@@ -179,7 +179,7 @@ describe('an itinerary', () => {
     expect(alice.text).toContain('There is no fee, because a connection');
     expect((await alice.press('Change now')).text).toContain('You are ready to travel');
     expect((await alice.open('/en/orders')).text).toMatch(
-      /Upcoming.*G1.*to change trains.*G7.*Past.*Changed.*G5/,
+      /Upcoming.*G1.*to change trains.*G7.*1 passenger · ¥1,106.00/,
     );
   });
 
@@ -335,10 +335,10 @@ describe('a ticket change', () => {
     const request = (await quote('1')).form('Change now');
     for (const _ of [1, 2])
       expect((await alice.open(...request)).text).toMatch(/replace your earlier ones.*G5.*2222/);
-    expect(alice.text).not.toMatch(/Change tickets|•••• 1111/);
+    expect(alice.text).not.toMatch(/Change tickets|Passenger •••• 1111/);
     expect(await states()).toEqual(['G1 sold', 'G5 sold']);
     expect((await alice.follow('Show the earlier order')).text).toMatch(
-      /2222 Changed.*Paid ¥1,106.00 Used for the new tickets −¥553/,
+      /2222 Changed.*Paid with the earlier fares −¥553.00 Total ¥1,106.00/,
     );
   });
 

@@ -198,6 +198,10 @@ export class View {
     return `${label === undefined ? '' : `${isolate(label)} `}${this.format.passenger(id)}`;
   }
 
+  passengers(ids: readonly string[]): string {
+    return [...new Set(ids)].map((id) => this.passenger(id)).join(', ');
+  }
+
   /** The name of a station for reading. A form field takes the bare name from `names`. */
   nameOf(stop: NamedStop): string {
     const { station, name } = stop;

@@ -178,7 +178,7 @@ describe('the staff site', () => {
     );
     expect((await (await openTrain('check')).press('Check', { code })).text).toContain('Ask for the new one');
     expect((await visitor.follow(bookingCode(order.orderId))).text).toMatch(
-      /Used for linked orders ¥1,106.*Buyer/,
+      /The whole booking \(2 orders\) Paid ¥1,106.*Buyer/,
     );
     expect((await visitor.follow('G3 2 Dec')).text).toMatch(
       /Other trains of this booking G1 2 Dec \S+ Changed/,

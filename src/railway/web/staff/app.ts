@@ -14,7 +14,7 @@ import { field, message, notice } from '../shop/parts/layout.js';
 import { showCheck } from './check.js';
 import { cancelTrain, liftSuspension, previewCancellation, reportDelay, showTrain } from './dispatch.js';
 import { correctOrder, downloadTicket, findOrders, showOrder } from './orders.js';
-import { type Handler, Page, type StaffSite, statusOf, type Task, type TrainReader } from './page.js';
+import { type Handler, Page, type StaffSite, type Task, type TrainReader } from './page.js';
 import { showPassengers } from './passengers.js';
 import { refund, showRefund } from './refund.js';
 import { Timetable } from './timetable.js';
@@ -74,7 +74,10 @@ export function staffApp(site: StaffSite): RoutedApp {
   const guarded = (task: Task, handler: Handler) =>
     serve((page) => {
       if (page.employee === undefined)
-        return page.redirect('/sign-in', { returnTo: safeReturnPath(page.here, site.gateway) });
+        return page.redirect('/sign-in', {
+          returnTo: safeReturnPath(page.here, site.gateway),
+          ...(page.changes && { unsent: '1' }),
+        });
       if (!page.may(task))
         throw new RailkvError('PERMISSION_DENIED', `the role ${page.employee.role} may not ${task}`);
       return site.clients.use(page.employee.token, (railkv) => handler(page, railkv));
@@ -113,8 +116,11 @@ function signIn(page: Page): Response {
 
 function signInPage(page: Page, error?: string): Response {
   const { texts } = page;
+  const unsent = page.query('returnTo').startsWith('/orders/refund')
+    ? texts.sessionEndedInRefund
+    : texts.sessionEnded;
   const content = html`<form class="card stack single" method="post">
-<h1>${texts.signIn}</h1><p class="lead">${texts.signInLead}</p>
+<h1>${texts.signIn}</h1>${page.query('unsent') !== '' && notice('warn', unsent)}<p class="lead">${texts.signInLead}</p>
 ${field({ id: 'token', name: 'token', label: texts.token, value: '', error, attributes: html`type="password" autocomplete="current-password" required` })}
 <button class="button primary">${texts.signIn}</button>
 <p class="hint">${texts.tokenHint}<br><code lang="en">railkv cert token NAME --role staff</code></p>
@@ -133,13 +139,15 @@ function notFoundPage(page: Page): Response {
   return page.render(texts.notFound, message('search', texts.notFound, texts.checkAddress, onward), 404);
 }
 
-function errorPage(page: Page, error: unknown): Response {
+function errorPage(page: Page, thrown: unknown): Response {
   const { texts } = page;
-  const isExpected = error instanceof RailkvError;
-  if (!isExpected) page.site.gateway.log.error({ error: describe(error) }, 'staff page failed');
-  const status = isExpected ? statusOf(error) : 500;
-  const content = html`<div class="card stack single"><h1>${texts.errorTitle}</h1>
-${isExpected ? page.failure(error) : notice('bad', page.changes ? texts.uncertain : texts.failed)}
-<div class="row actions">${status >= 500 && html`<a class="button" href="${page.link(page.here)}">${texts.reload}</a>`}<a class="button" href="${page.link('/')}">${texts.toFirstPage}</a></div></div>`;
-  return page.render(texts.errorTitle, content, status);
+  if (!(thrown instanceof RailkvError))
+    page.site.gateway.log.error({ error: describe(thrown) }, 'staff page failed');
+  const error =
+    thrown instanceof RailkvError
+      ? thrown
+      : new RailkvError('INTERNAL', 'the log of railkv web has the cause');
+  const content = html`<div class="card stack single"><h1>${texts.errorTitle}</h1>${page.failure(error)}
+<a class="link" href="${page.link('/')}">${texts.toFirstPage}</a></div>`;
+  return page.render(texts.errorTitle, content, error);
 }

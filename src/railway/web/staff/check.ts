@@ -16,7 +16,7 @@ import { html } from '../http/html.js';
 import { field, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { orderLink, orderOf } from './orders.js';
-import { attempt, fact, type Page, statusOf } from './page.js';
+import { attempt, fact, type Page } from './page.js';
 import { departureText, otherRunNotice, readTrain, type Train, trainHeading } from './train.js';
 
 /** Each kind of verdict has its own shape, because colour alone does not reach every reader. */
@@ -39,9 +39,9 @@ export async function showCheck(page: Page, railkv: RailkvClient): Promise<Respo
   const result = await attempt(checkPosted(page, railkv, train));
   const isFailure = result instanceof RailkvError;
   const shown = isFailure
-    ? verdict('unknown', texts.noVerdict, texts.scanAgain, page.failure(result))
+    ? verdict('unknown', texts.noVerdict, texts.checkAgain, page.failure(result))
     : result;
-  const status = isFailure ? statusOf(result) : 200;
+  const status = isFailure ? result : 200;
   const search = html`<a class="link" href="${page.link('/orders', { train: train.run.train, date: train.run.date })}">${texts.withoutBarcode}</a>`;
   if (barcodes === undefined)
     return page.render(
@@ -63,7 +63,7 @@ ${field({ id: 'code', name: 'code', label: texts.barcode, value: '', attributes:
 ${search}
 </div>
 <template id="waiting">${verdict('unknown', texts.checking)}</template>
-<template id="unreachable">${verdict('unknown', texts.noVerdict, texts.scanAgain)}</template>
+<template id="unreachable">${verdict('unknown', texts.noVerdict, texts.checkAgain, notice('bad', texts.noConnection))}</template>
 <template id="no-camera">${notice('warn', texts.noCamera)}</template>
 ${['jsQR.js', 'staff.js'].map((name) => html`<script defer src="${gateway.basePath}/assets/${name}"></script>`)}`;
   return page.render(title, content, status);

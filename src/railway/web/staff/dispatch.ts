@@ -20,7 +20,7 @@ import { applyDelays, needsSince, ON_TIME } from '../../sales/run-state.js';
 import { html } from '../http/html.js';
 import { field, hidden, notice, select } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
-import { attempt, fact, hiddenFields, type Page, reasonField, statusOf, type TrainReader } from './page.js';
+import { attempt, fact, hiddenFields, type Page, reasonField, type TrainReader } from './page.js';
 import {
   departureText,
   loadMeter,
@@ -56,11 +56,7 @@ ${refusal && page.failure(refusal)}${saved && (page.query('changed') === 'no' ? 
 ${saved === 'kept' && notice('warn', texts.pastStopsKept)}${saved === 'moved' && notice('warn', texts.pastStopsMoved)}
 ${reason && notice('warn', texts.reason(reason))}
 <div class="${side && 'split'}">${stopTable(page, train)}${side}</div>`;
-  return page.render(
-    `${train.label} ${texts.stops}`,
-    content,
-    refusal ? statusOf(refusal) : fault ? 400 : 200,
-  );
+  return page.render(`${train.label} ${texts.stops}`, content, refusal ?? (fault ? 400 : 200));
 }
 
 function stopTable(page: Page, train: Train): Html {
@@ -223,7 +219,7 @@ ${otherDayNotice(page, train)}${await otherRunNotice(page, train.run, train.firs
 ${notice('warn', texts.cancellationIsFinal)}
 <div class="row actions"><button class="button primary danger">${texts.cancelNow(label)}</button><a class="button" href="${page.link('/trains/run', { ...run })}">${texts.keepTrain}</a></div>
 </form>`;
-  return page.render(title, content, failure ? statusOf(failure) : 200);
+  return page.render(title, content, failure);
 }
 
 /** The cancellation is rejected if the plan has changed since the preview, which is then shown again. */

@@ -9,14 +9,14 @@ import {
   type Ticket,
 } from '../../../client/index.js';
 import { addDays } from '../../../rules/dates.js';
-import { forwarded } from '../../../rules/orders/order-links.js';
 import { expectedMs } from '../../../rules/trains/expected-times.js';
 import { isCalendarDate } from '../../../text/dates.js';
-import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
+import { isolate } from '../../../text/isolate.js';
+import { type BookingView, bookingWith, readBookings } from '../../sales/booking/booking-view.js';
+import { journeyWithBarcodes } from '../../sales/booking/journey.js';
 import { statusOf as orderStatusOf, type TicketStatus, ticketStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
 import { ordersOfReference, scannedOrder, searchOrders } from '../../sales/order-lookup.js';
-import { sumsOf } from '../../sales/order-sums.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
 import { travelOfOrder, travelsToday } from '../../sales/run-days.js';
 import { lookUpNames, shownTrainLabel } from '../../sales/texts/names.js';
@@ -29,7 +29,7 @@ import { badge, field, hidden, notice, select } from '../shop/parts/layout.js';
 import { isMixed, STATES, statusName } from '../shop/parts/order-status.js';
 import { TEXTS_IN as SHOP_TEXTS_IN } from '../shop/texts/texts.js';
 import type { Html } from '../shop/view.js';
-import { attempt, fact, hiddenFields, type Page, type Query, reasonField, statusOf } from './page.js';
+import { attempt, fact, hiddenFields, type Page, type Query, reasonField } from './page.js';
 import { otherRunNotice, trainKey } from './train.js';
 
 const SEARCH_KINDS = ['byTicket', 'byDocument', 'byPassengerId'] as const;
@@ -70,7 +70,7 @@ export async function findOrders(page: Page, railkv: RailkvClient): Promise<Resp
   if (search.text === '' || faults) return page.render(texts.findOrder, form, faults ? 400 : 200);
   const found = await attempt(lookUp(railkv, search, page.nowMs));
   if (found instanceof RailkvError)
-    return page.render(texts.findOrder, html`${form}${page.failure(found)}`, statusOf(found));
+    return page.render(texts.findOrder, html`${form}${page.failure(found)}`, found);
   if (found.length === 1) return page.redirect('/orders/order', addressOf(found[0]!));
   return page.render(
     texts.findOrder,
@@ -175,7 +175,7 @@ export async function showOrder(page: Page, railkv: RailkvClient, failure?: Rail
   const order = await readOrder(page, railkv);
   const view = viewOrder({ order }, page.nowMs);
   const names = await lookUpNames(railkv.tickets, [order], page.language);
-  const linked = await readLinkedOrders(railkv, order);
+  const bookings = await bookingsOf(page, railkv, order, view);
   const title = texts.order(bookingCode(order.orderId));
   const outcome = page.query('outcome');
   const sign = format.sign(names.signs(order));
@@ -193,11 +193,11 @@ ${sign && html`<p class="hint">${sign}</p>`}
 <dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${shownTrainLabel(order)}</a>`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
 ${fact(texts.departs, time(view.fromZone, order.departureMs, order.delay?.departureS))}${fact(texts.arrives, time(view.toZone, order.arrivalMs, order.delay?.arrivalS))}</dl></section>
-${ticketForm(page, order, view)}${await checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, order, linked)}</div>
-<section class="card stack"><h2>${texts.payment}</h2>${payments(page, view, linked ?? [])}
+${ticketForm(page, order, view)}${await checkForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, order, bookings)}</div>
+<section class="card stack"><h2>${texts.payment}</h2>${payments(page, view, bookingWith(bookings, view))}${waivers(page, view)}
 <dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, embed(referenceMarkup(order.reference)))}${fact(texts.buyer, order.buyer)}${order.soldBy && fact(texts.soldBy, order.soldBy)}</dl></section>
 </div>`;
-  return page.render(title, content, failure ? statusOf(failure) : 200);
+  return page.render(title, content, failure);
 }
 
 function successorNotice(page: Page, { correctedBy: reference = '', buyer }: ListedOrder): Html | undefined {
@@ -227,25 +227,30 @@ async function checkForm(
 ${!isToday && notice('warn', texts.journeyNotToday)}${await otherRunNotice(page, order.run, fromZone, '/trains/check')}<p class="hint">${texts.compareDocument}</p><div class="row actions">${buttons}</div></form>`;
 }
 
-/** Returns the order and all that are linked to it, or undefined if one cannot be read. */
-export async function readLinkedOrders(
+/** Returns the booking of an order. An unpaid change is a booking of its own, so the result then has that of the old tickets too. */
+export const bookingsOf = (
+  { nowMs }: Page,
   railkv: RailkvClient,
-  order: ListedOrder,
-): Promise<ListedOrder[] | undefined> {
-  const all = await attempt(
-    readLinked({ order }, async (reference) => ({ order: await orderOf(railkv, reference, order.buyer) })),
+  { buyer }: ListedOrder,
+  view: OrderView,
+): Promise<BookingView[]> =>
+  readBookings(
+    [view],
+    async (reference) => viewOrder({ order: await orderOf(railkv, reference, buyer) }, nowMs),
+    nowMs,
   );
-  return all instanceof RailkvError ? undefined : all.map((each) => each.order);
-}
 
 /** Lists the other legs or choices of the order's booking, and the old and new orders of its ticket changes. */
 async function linkedOrders(
   page: Page,
-  order: ListedOrder,
-  linked: readonly ListedOrder[] | undefined,
+  { reference, buyer }: ListedOrder,
+  bookings: readonly BookingView[],
 ): Promise<Html | false> {
-  if (linked === undefined) return notice('warn', page.texts.linkedUnavailable);
-  const others = linked.filter((each) => each !== order);
+  if (bookings.some(({ failures }) => failures.length > 0))
+    return notice('warn', page.texts.linkedUnavailable);
+  const others = bookings
+    .flatMap(({ all }) => all)
+    .flatMap(({ order }) => (order.reference === reference ? [] : { ...order, buyer }));
   return others.length > 0 && (await orderList(page, page.texts.linkedOrders, others));
 }
 
@@ -289,6 +294,7 @@ export async function correctOrder(page: Page, railkv: RailkvClient): Promise<Re
           reason: page.posted('reason') ?? '',
         }),
   );
+  if (result instanceof RailkvError && page.problemOf(result).isTemporary) throw result;
   return result instanceof RailkvError && result.reason !== 'ALREADY_CANCELLED'
     ? await showOrder(page, railkv, result)
     : page.redirect('/orders/order', addressOf(order));
@@ -316,20 +322,44 @@ export function ticketLine(page: Page, { order, currency, fromZone }: OrderView,
 ${currency && html`<b class="amount">${format.money(ticket.fare, currency)}</b>`}`;
 }
 
-function payments({ texts, format }: Page, view: OrderView, linked: readonly ListedOrder[]): Html {
-  const { order, currency, price, paid, refunds } = view;
-  const { external } = order;
+/** The order's own price, and the sums of its booking, which are the same on the pages of all its orders. */
+function payments(
+  { texts, format }: Page,
+  { order: { external }, price }: OrderView,
+  booking: BookingView,
+): Html {
+  const { currency, all, refunds, failures } = booking;
   if (external !== undefined && currency === undefined)
     return html`<dl class="stack">${fact(texts.externalAmount, format.money(external.amount, external.currency))}${fact(texts.externalReference, external.reference)}</dl>`;
   if (currency === undefined) return html`<p>${texts.noPrice}</p>`;
-  const moved = forwarded(order);
-  const { changeFees, returned, pending, failed, fees } = sumsOf([view], linked);
+  const { paid, moved, returned, pending, failed, fees } = booking.sums;
   const row = (name: string, amount: number): Html | false =>
     amount > 0 && fact(name, format.money(amount, currency));
   const states = { owed: texts.refundPending, back: texts.refundPaid, failed: texts.refundFailed };
-  return html`<dl class="sums">${fact(texts.price, format.money(price, currency))}${fact(texts.paid, format.money(paid + moved, currency))}
-${row(texts.earlierChangeFee, changeFees)}${row(texts.forwarded, moved)}${row(states.back, returned)}${row(states.owed, pending)}${row(states.failed, failed)}${row(texts.feesKept, fees)}
+  const sums = html`${all.length > 1 && html`<h3>${texts.wholeBooking(all.length)}</h3>`}<dl class="sums">${fact(texts.paid, format.money(paid, currency))}
+${row(texts.forwarded, moved)}${row(states.back, returned)}${row(states.owed, pending)}${row(states.failed, failed)}${row(texts.feesKept, fees)}
 ${refunds.map((each) => (each.note !== undefined || each.currency !== currency) && fact(each.note === undefined ? states[each.state] : texts.refundSettled, format.money(each.amount, each.currency)))}</dl>`;
+  return html`<div><dl class="sums">${fact(texts.price, format.money(price, currency))}</dl>${failures.length === 0 && sums}</div>`;
+}
+
+/** Names who has waived a refund fee, and why. An order records that only from cluster level 33. */
+function waivers({ texts, format }: Page, { tickets, changes, refunds, fromZone }: OrderView): Html[] {
+  return changes.flatMap(
+    ({ kind, atMs, staffNote, passengers = tickets.map(({ passengerId }) => passengerId) }) => {
+      const isWaived = refunds.some(
+        (refund) => refund.waiver === 'staff' && refund.passengers?.some((id) => passengers.includes(id)),
+      );
+      if (kind !== 'refunded' || !isWaived) return [];
+      const waived = texts.feeWaived(
+        passengers.map((id) => format.passenger(id)).join(', '),
+        format.moment(fromZone, atMs),
+      );
+      return notice(
+        'plain',
+        waived + (staffNote ? texts.waivedBy(isolate(staffNote)) : texts.waiverInAuditLog),
+      );
+    },
+  );
 }
 
 export async function downloadTicket(page: Page, railkv: RailkvClient): Promise<Response> {

@@ -2,7 +2,6 @@
 import type { Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { type BarcodeVerifier, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { isServiceOutage } from '../../../client/orders/service-calls.js';
 import { COMMANDS } from '../../../proto/commands.js';
 import { ORDERS, TICKETS } from '../../../proto/services.js';
 import { DEFAULT_BRAND } from '../../sales/brand.js';
@@ -21,9 +20,9 @@ import type { Employee, StaffSessions } from '../identity/staff-sessions.js';
 import type { TokenClients } from '../identity/token-clients.js';
 import { icon } from '../shop/parts/icons.js';
 import { CURRENT, field, hidden, notice } from '../shop/parts/layout.js';
-import { isUncertain } from '../shop/texts/error-texts.js';
 import type { Html } from '../shop/view.js';
-import { FAILURES, TEXTS_IN, type Texts } from './texts.js';
+import { type Problem, problemOf } from './problem.js';
+import { TEXTS_IN, type Texts } from './texts.js';
 import type { Timetable } from './timetable.js';
 
 export interface StaffSite {
@@ -108,23 +107,23 @@ export class Page {
     return this.context.redirect(this.link(path, query), 303);
   }
 
-  /** Explains a failure. One without a text of its own is followed by the cluster's message, which an operator will ask for. */
-  failure(error: RailkvError): Html {
-    const { texts } = this;
-    const known = error.metadata['withdrawn']
-      ? texts.tokenWithdrawn
-      : FAILURES[error.reason]?.[this.language];
-    const mayHaveActed = this.changes && isUncertain(error);
-    if (isServiceOutage(error))
-      return notice('bad', html`${texts.serviceOutage} ${mayHaveActed && texts.uncertain}`);
-    return notice(
-      'bad',
-      known ??
-        html`${mayHaveActed ? texts.uncertain : texts.failed}<br><small lang="en">${error.message} (${error.reason})</small>`,
-    );
+  problemOf(error: RailkvError): Problem {
+    return problemOf(error, this.language, this.changes);
   }
 
-  render(title: string, content: Html, status: ContentfulStatusCode = 200): Response {
+  /** Explains a failure, with the button that repeats the request if that may help. assets/staff.js finds it by its class. */
+  failure(error: RailkvError): Html {
+    const { cause, detail, isTemporary } = this.problemOf(error);
+    const again =
+      this.context.req.method === 'POST'
+        ? html`<form method="post" action="${this.link(this.here)}">${[...this.form].map(([name, value]) => hidden(name, value))}<button class="button">${this.texts.tryAgain}</button></form>`
+        : html`<a class="button" href="${this.link(this.here)}">${this.texts.tryAgain}</a>`;
+    return html`<div class="stack problem">${notice('bad', html`${cause}${detail && html`<br><small lang="en">${detail}</small>`}`)}${isTemporary && html`<div class="row actions">${again}</div>`}</div>`;
+  }
+
+  /** @param outcome The status, or the error that the page explains. */
+  render(title: string, content: Html, outcome: ContentfulStatusCode | RailkvError = 200): Response {
+    const status = outcome instanceof RailkvError ? this.problemOf(outcome).status : outcome;
     const { gateway } = this.site;
     const { basePath, brand = DEFAULT_BRAND } = gateway;
     const sheets = ['shop.css', 'staff.css', ...(brand.colors ? ['brand.css'] : [])];
@@ -169,13 +168,6 @@ export const attempt = <Value>(call: Promise<Value>): Promise<Value | RailkvErro
     if (error instanceof RailkvError) return error;
     throw error;
   });
-
-export function statusOf({ reason, retry }: RailkvError): ContentfulStatusCode {
-  if (reason === 'INVALID_REQUEST') return 400;
-  if (reason === 'PERMISSION_DENIED') return 403;
-  if (reason.endsWith('_NOT_FOUND')) return 404;
-  return retry === 'later' || retry === 'elsewhere' || retry === 'same-id' ? 503 : 409;
-}
 
 export const fact = (name: string, value: Html | string | number): Html =>
   html`<div><dt>${name}</dt><dd>${value}</dd></div>`;

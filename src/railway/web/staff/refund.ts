@@ -8,6 +8,7 @@ import {
   type RefundQuote,
   type Ticket,
 } from '../../../client/index.js';
+import { bookingWith } from '../../sales/booking/booking-view.js';
 import { changeFeesBack } from '../../sales/booking/change-fees.js';
 import { changedFrom } from '../../sales/booking/links.js';
 import { bookingCode } from '../../sales/booking-code.js';
@@ -17,10 +18,9 @@ import { sum } from '../../sales/rules/refund-quote.js';
 import { shownTrainLabel } from '../../sales/texts/names.js';
 import { html } from '../http/html.js';
 import { hidden, notice } from '../shop/parts/layout.js';
-import { isUncertain } from '../shop/texts/error-texts.js';
 import type { Html } from '../shop/view.js';
-import { addressOf, orderLink, readLinkedOrders, readOrder, ticketLine } from './orders.js';
-import { attempt, fact, type Page, reasonField, statusOf } from './page.js';
+import { addressOf, bookingsOf, orderLink, readOrder, ticketLine } from './orders.js';
+import { attempt, fact, type Page, reasonField } from './page.js';
 
 /** The address identifies tickets by their position in the order, which keeps passenger ids out of logs. */
 const chosenOf = <Each extends Ticket>({ context }: Page, tickets: readonly Each[]): Each[] =>
@@ -42,9 +42,10 @@ export async function showRefund(page: Page, railkv: RailkvClient, failure?: Rai
   if (chosen.some(({ state }) => state !== 'sold')) return backToOrder(page, order, 'repeated');
   const passengers = chosen.map(({ passengerId }) => passengerId);
   const quote = await attempt(railkv.orders.quoteRefund(order.reference, { buyer: order.buyer, passengers }));
-  const linked = changedFrom(order) ? await readLinkedOrders(railkv, order) : [];
+  if (quote instanceof RailkvError && page.problemOf(quote).isTemporary) throw quote;
+  const booking = changedFrom(order) && bookingWith(await bookingsOf(page, railkv, order, view), view);
   const changeFees = (waiver: string | undefined): number =>
-    changeFeesBack(order, passengers, waiver, linked ?? []);
+    changeFeesBack(order, passengers, waiver, booking?.all.map((each) => each.order) ?? []);
   const money = (amount: number): string =>
     view.currency === undefined ? '' : format.money(amount, view.currency);
   const feeRow = (waiver: string | undefined): Html | false =>
@@ -55,16 +56,16 @@ export async function showRefund(page: Page, railkv: RailkvClient, failure?: Rai
 ${hidden('back', back)}<button class="button primary">${texts.refundNow(money(back + changeFees(waiver)))}</button>`;
   const title = texts.refundOrder(bookingCode(order.orderId));
   const content = html`<div><h1>${title}</h1><p class="lead">${shownTrainLabel(order)} · ${format.moment(view.fromZone, order.departureMs)}</p></div>
-${failure && page.failure(failure)}${linked === undefined && notice('warn', texts.changeFeeUnknown)}
+${failure && page.failure(failure)}${booking?.failures[0] && notice('warn', texts.changeFeeUnknown)}
 <div class="card">${chosen.map((ticket) => html`<p class="choice">${ticketLine(page, view, ticket)}</p>`)}</div>
 <div class="split even">
-<form class="card stack" method="post"><h2>${texts.byTerms}</h2>${quote instanceof RailkvError ? page.failure(quote) : byTerms(quote)}</form>
+<section class="card stack"><h2>${texts.byTerms}</h2>${quote instanceof RailkvError ? page.failure(quote) : html`<form class="stack" method="post">${byTerms(quote)}</form>`}</section>
 <form class="card stack" method="post"><h2>${texts.withoutFee}</h2>${feeRow('staff') && html`<dl class="sums">${fact(texts.paid, money(fares))}${feeRow('staff')}</dl>`}
 ${reasonField('reason', texts.waiverReason, page.posted('reason') ?? '', 'required')}<p class="hint">${texts.waiverHint}</p>
 <button class="button">${texts.refundInFull(money(fares + changeFees('staff')))}</button></form>
 </div>
 <p class="hint">${texts.refundIsFinal} ${texts.refundEndsChange} <a href="${orderLink(page, order)}">${texts.backToOrder}</a></p>`;
-  return page.render(title, content, failure ? statusOf(failure) : 200);
+  return page.render(title, content, failure);
 }
 
 export async function refund(page: Page, railkv: RailkvClient): Promise<Response> {
@@ -85,6 +86,6 @@ export async function refund(page: Page, railkv: RailkvClient): Promise<Response
   if (!(result instanceof RailkvError))
     return backToOrder(page, order, result.isRepeat ? 'repeated' : 'refunded');
   // Showing the form again needs reads, whose failure would hide that the refund may have happened.
-  if (isUncertain(result)) throw result;
+  if (page.problemOf(result).isTemporary) throw result;
   return await showRefund(page, railkv, result);
 }

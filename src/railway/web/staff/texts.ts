@@ -2,6 +2,7 @@
 import type { Reason } from '../../../client/index.js';
 import { both, byLanguage, type Translated } from '../../sales/texts/language.js';
 import { TICKET_TEXTS } from '../../sales/texts/ticket-texts.js';
+import type { Outage } from '../http/outages.js';
 
 export const TEXTS_IN = byLanguage({
   ...TICKET_TEXTS,
@@ -39,12 +40,17 @@ export const TEXTS_IN = byLanguage({
   errorTitle: both('There is a problem', '出现问题'),
   failed: both('The request failed.', '请求失败。'),
   uncertain: both(
-    'The result is unknown. Open the page again to see whether your change was made.',
-    '操作结果未知，请重新打开页面，确认是否已生效。',
+    'The result is unknown, so your change may have been made. It is safe to try again.',
+    '操作结果未知，更改可能已生效。可放心重试。',
   ),
-  serviceOutage: both(
-    'The order service is down or does not respond. Tell an operator. You can still check tickets, and find an order by its booking code.',
-    '订单服务已停止或无响应，请告知管理员。您仍可验票，并按预订码查找订单。',
+  tryAgain: both('Try again', '重试'),
+  sessionEnded: both(
+    'Your session had ended, so nothing was changed. Sign in, and repeat your last step.',
+    '登录已失效，本次操作未生效。请重新登录后再次操作。',
+  ),
+  sessionEndedInRefund: both(
+    'Your session had ended, so nothing was refunded. Sign in, and confirm the refund again.',
+    '登录已失效，尚未退票。请重新登录后再次确认退票。',
   ),
   reload: both('Open the page again', '重新打开页面'),
   toFirstPage: both('Go to the first page', '返回首页'),
@@ -256,9 +262,13 @@ export const TEXTS_IN = byLanguage({
   ),
   checking: both('Checking…', '核验中…'),
   noVerdict: both('No result', '未获得结果'),
-  scanAgain: both(
-    'Check the connection, and scan again. The ticket may then appear as checked by you.',
-    '请检查网络后重新扫描。届时该车票可能显示为已由您核验。',
+  checkAgain: both(
+    'If you check the ticket again, it may appear as checked by you.',
+    '再次核验时，该车票可能显示为已由您核验。',
+  ),
+  noConnection: both(
+    'This site does not respond. Check the connection, and scan again.',
+    '无法连接本网站，请检查网络后重新扫描。',
   ),
   valid: both('Valid', '有效'),
   alreadyChecked: both('Already checked', '重复验票'),
@@ -390,7 +400,7 @@ export const TEXTS_IN = byLanguage({
     '该车票已失效，请旅客出示改签后的车票。',
   ),
   waitsUntil: both('Waits until', '候补截止时间'),
-  forwarded: both('Used for linked orders', '已用于关联订单'),
+  forwarded: both('Used for archived orders', '已用于已归档的订单'),
   buyer: both('Buyer', '购票账户'),
   externalReference: both("Seller's reference", '售票方单号'),
   externalAmount: both("Seller's amount", '售票方金额'),
@@ -416,7 +426,10 @@ export const TEXTS_IN = byLanguage({
     (amount) => `全额退款 ${amount}`,
   ),
   waiverReason: both('Why is no fee charged?', '免收手续费的原因'),
-  waiverHint: both('The reason is recorded with your name.', '原因将与您的姓名一并记录。'),
+  waiverHint: both(
+    'The reason is recorded with your name. Staff can read it, and the buyer cannot.',
+    '原因将与您的姓名一并记录，仅员工可见。',
+  ),
   refundIsFinal: both(
     'A refund cannot be undone. The money returns to the original means of payment, so pay out no cash.',
     '退票后无法撤销。票款将原路退回，请勿支付现金。',
@@ -436,6 +449,19 @@ export const TEXTS_IN = byLanguage({
     'An earlier order cannot be read, so the amounts lack any fee for a change. A refund without a fee returns that fee too.',
     '暂时无法读取原订单，下列金额不含改签费。免手续费退票时，改签费也将退还。',
   ),
+  wholeBooking: both(
+    (orders: number) => `The whole booking (${orders} orders)`,
+    (orders) => `整个预订（${orders} 个订单）`,
+  ),
+  feeWaived: both(
+    (passengers: string, when: string) => `The refund fee of ${passengers} was waived on ${when}`,
+    (passengers, when) => `${passengers} 的退票费已于 ${when} 免收`,
+  ),
+  waivedBy: both(
+    (note: string) => ` by ${note}`,
+    (note) => `，经办人及原因：${note}`,
+  ),
+  waiverInAuditLog: both('. The audit log has the name and the reason.', '。经办人及原因见审计日志。'),
   feesKept: both('Fees kept', '已收手续费'),
   refundRepeated: both(
     'A selected ticket was already refunded, so nothing more was changed.',
@@ -449,9 +475,26 @@ export const TEXTS_IN = byLanguage({
 
 export type Texts = typeof TEXTS_IN.en;
 
+export const OUTAGES: Record<Outage, Translated<string>> = {
+  rate: both('That was too many requests. Wait a few seconds.', '操作过于频繁，请稍等几秒。'),
+  busy: both('The cluster is overloaded. Wait a few seconds.', '系统繁忙，请稍等几秒。'),
+  service: both(
+    'The order service is unavailable. Tell an operator. Checking a ticket and finding an order by its booking code do not need it.',
+    '订单服务不可用，请告知管理员。验票和按预订码查找订单不依赖该服务。',
+  ),
+  cluster: both(
+    'The cluster is unavailable. Tell an operator if that lasts.',
+    '集群不可用。如持续不可用，请告知管理员。',
+  ),
+};
+
 /** The refusals that staff meet in their ordinary work. */
 export const FAILURES: Partial<Record<Reason, Translated<string>>> = {
   PERMISSION_DENIED: both('Your role does not allow this.', '您的角色无权执行此操作。'),
+  TOKEN_EXPIRED: both(
+    'Your token has expired, so nothing was changed. Sign in with a new one.',
+    '令牌已过期，本次操作未生效。请使用新令牌登录。',
+  ),
   LINE_NOT_FOUND: both('There is no such line.', '该线路不存在。'),
   RUN_NOT_FOUND: both('There is no such train on that date.', '当日没有该车次。'),
   RUN_RETIRED: both(

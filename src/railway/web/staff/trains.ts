@@ -1,9 +1,11 @@
 /** The list of one day's trains on all lines, with their delays and loads. */
 
 import type { RunDetail, RunSummary } from '../../../client/index.js';
+import { expectedAt } from '../../../rules/trains/expected-times.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import { isOver } from '../../sales/run-days.js';
+import { delayMinutesOf } from '../../sales/run-state.js';
 import { RUNS_MAX, type RunQuery, readDetails } from '../console/run-search.js';
 import { html } from '../http/html.js';
 import { badge, field, notice, select } from '../shop/parts/layout.js';
@@ -85,11 +87,15 @@ function trainRow(
   const { run, departureMs, arrivalMs, fromTimezone = 'UTC', toTimezone = 'UTC' } = summary;
   const time = (zone: string, ms: number): string =>
     dateIn(zone, ms) === date ? timeIn(zone, ms) : format.moment(zone, ms);
+  const isLate = detail !== undefined && !detail.cancelled && delayMinutesOf(detail) > 0;
+  const expected =
+    isLate &&
+    `${time(fromTimezone, expectedAt(detail, 0, 'departureS'))} – ${time(toTimezone, expectedAt(detail, detail.stops.length - 1, 'arrivalS'))}`;
   const route = detail
     ? texts.journey(stationName(detail.stops[0]!), stationName(detail.stops.at(-1)!))
     : texts.journey(summary.fromName, summary.toName);
   return html`<li><a class="train ${summary.trainName && 'named'}" href="${page.link(page.employee?.role === 'staff' ? '/trains/check' : '/trains/run', { ...run })}">
-${trainKey(summary)} <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}</b>
+${trainKey(summary)} <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}${expected && html`<br><span class="expected">${texts.expected(expected)}</span>`}</b>
 ${detail ? statusBadge(page, detail) : badge('plain', texts.statusUnknown)} <span class="way">${route}</span> ${detail && loadMeter(page, detail)}
 </a></li>`;
 }

@@ -1,8 +1,11 @@
 /** The small elements that the console's screens are made of: cards, tables, figures, labels and page links. */
 import { html } from 'hono/html';
+import type { RailkvError } from '../../../../client/index.js';
 import type { StateWord } from '../../../../health/nodes/node-state.js';
 import type { Content, Html, Page } from '../page.js';
+import { problemOf } from '../problem.js';
 import type { Reading } from '../shared-read.js';
+import { withCommands } from './problem-list.js';
 
 export type Tone = StateWord['tone'];
 
@@ -45,9 +48,13 @@ export function whenRead<T>(
   render: (value: T) => Content,
 ): Content {
   if (value !== undefined) return render(value);
-  return empty(
-    failure === undefined ? 'Waiting for the cluster.' : `This could not be read: ${failure.message}`,
-  );
+  return empty(failure === undefined ? 'Waiting for the cluster.' : explained(failure));
+}
+
+/** Renders the cause of a failed read, and the next step. */
+export function explained(failure: RailkvError): Content {
+  const { cause, next } = problemOf(failure);
+  return [`${cause}; `, withCommands(next)];
 }
 
 export interface Column<Row> {

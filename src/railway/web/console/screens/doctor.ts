@@ -3,7 +3,7 @@ import { html } from 'hono/html';
 import type { DoctorReport } from '../../../../health/doctor/diagnosis.js';
 import { plural } from '../../../../text/format.js';
 import type { Content, Page, Screen } from '../page.js';
-import { card, empty, pill } from '../parts/elements.js';
+import { card, empty, explained, pill } from '../parts/elements.js';
 import { groupAlike, problemList } from '../parts/problem-list.js';
 
 const REMEDIES_SHOWN = 20;
@@ -18,7 +18,7 @@ export function doctorScreen({ lookups: { doctor }, link }: Page): Screen {
     body: [
       html`<form class="filter" method="post" action="${link('/doctor')}">
         <button class="button primary">Run the checks</button>
-        <span role="status">${doctor.isRunning ? 'The checks are running.' : failure && `The checks failed: ${failure.message}`}</span>
+        <span role="status">${doctor.isRunning ? 'The checks are running.' : failure && ['The checks failed. ', explained(failure)]}</span>
       </form>`,
       card(
         'Checks',

@@ -14,6 +14,7 @@ import { type RunSeats, SEGMENTS_MAX } from '../lookups.js';
 import type { Content, Html, Page, Screen } from '../page.js';
 import { bar, card, choice, count, empty, legend, paged, pill, table, whenRead } from '../parts/elements.js';
 import { coachChart, coachTable } from '../parts/seat-chart.js';
+import { problemOf } from '../problem.js';
 import { RUNS_MAX } from '../run-search.js';
 
 const SEARCH_LENGTH_MAX = 64;
@@ -136,8 +137,7 @@ export async function seatsScreen(page: Page): Promise<Screen> {
       title,
       lead: otherRuns,
       body: whenRead(reading, () => undefined),
-      httpStatus:
-        failure?.reason === 'INVALID_REQUEST' ? 400 : failure?.reason.endsWith('_NOT_FOUND') ? 404 : 503,
+      httpStatus: failure ? problemOf(failure).status : 503,
     };
   const { detail, coaches } = seats;
   const chosen = coaches.find(({ number }) => String(number) === page.query['coach']);

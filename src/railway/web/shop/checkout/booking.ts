@@ -6,17 +6,21 @@
  */
 import { RailkvError, type Reason } from '../../../../client/index.js';
 import { PASSENGERS_MAX } from '../../../../rules/orders/passenger-choices.js';
-import { tripOfOfferId } from '../../../sales/ids.js';
+import { orderIdOf, tripOfOfferId } from '../../../sales/ids.js';
+import { withFacts } from '../../../sales/public-error.js';
 import { isLanguage } from '../../../sales/texts/language.js';
 import type { Buyer } from '../../gateway.js';
+import { html } from '../../http/html.js';
+import { isUncertain } from '../../http/outages.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { kindOf, ridesOf } from '../booking-form.js';
 import { mayUseAddress } from '../pages/contact.js';
-import { logFault } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
 import { departureDate } from '../parts/journey.js';
+import { notice } from '../parts/layout.js';
 import { ORDERS_EXAMINED } from '../parts/order-status.js';
-import { isRefusal, isUncertain } from '../texts/error-texts.js';
+import { logFault } from '../problem.js';
+import { isRefusal } from '../texts/error-texts.js';
 import { optional, type View } from '../view.js';
 import { changeQuotePage } from './change-quote.js';
 import {
@@ -55,8 +59,15 @@ export async function showBooking(view: View): Promise<Response> {
   const { draft: opened, held } = await openDraft(view, buyer);
   const draft = withAskedRows(view, opened);
   for (const offer of await offersOf(view, draft)) if (offer?.room) await joinEarly(view, buyer, offer.room);
-  view.alerts = leftWaitNotice(view, draft);
-  return await formPage(view, buyer, draft, view.query.check !== undefined, held);
+  view.alerts ??= leftWaitNotice(view, draft);
+  // A new draft has no input, so it has no errors. The submitted one may have expired, or its order may be paid.
+  return await formPage(
+    view,
+    buyer,
+    draft,
+    view.query.check !== undefined && opened.travellers.length > 0,
+    held,
+  );
 }
 
 const formPage = (
@@ -78,16 +89,44 @@ export async function showPending(view: View): Promise<Response> {
 const keptDraft = (view: View, owner: string): Draft | undefined =>
   view.shop.drafts.of(view.context, owner).find((draft) => isSameForm(draft, { ...formOf(view), owner }));
 
-/** Returns the draft that the form shows, with the unpaid order that it corrects. */
+/** Returns the order that a form corrects, or the latest of the corrections that it has had since. */
+async function latestOrder(view: View, buyer: Buyer, id: string): Promise<BuyerOrder | undefined> {
+  const seen = new Set([id]);
+  let placed: BuyerOrder | undefined;
+  for (const each of seen) {
+    placed = await view.orWarn('unreadOrder', view.shop.sales.order(buyer, each));
+    if (placed?.order.correctedBy) seen.add(orderIdOf(placed.order.correctedBy));
+  }
+  return placed;
+}
+
+const isPaid = ({ order, status }: BuyerOrder): boolean =>
+  order.state === 'sold' || order.state === 'refunded' || status === 'served';
+
+/**
+ * Returns the draft that the form shows, with the unpaid order that it corrects.
+ * @throws RailkvError NOT_A_HOLD if the buyer has asked for the correction of an order that is paid.
+ */
 async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held?: BuyerOrder | undefined }> {
+  const { texts, query } = view;
   const kept = keptDraft(view, buyer.name);
-  const id = view.query.change ?? kept?.replaces;
-  if (id === undefined) return { draft: kept ?? newDraft(view, buyer) };
-  const placed = await view.orWarn('unreadOrder', view.shop.sales.order(buyer, id));
+  const asked = query.change ?? kept?.replaces;
+  const placed = asked === undefined ? undefined : await latestOrder(view, buyer, asked);
   if (placed === undefined) return { draft: kept ?? newDraft(view, buyer) };
-  const { state, tickets } = placed.order;
-  if (state === 'sold' || state === 'refunded' || placed.status === 'served')
+  const {
+    id,
+    order: { state, tickets },
+  } = placed;
+  if (isPaid(placed)) {
+    if (kindOf(formOf(view)) === 'single' && (query.change ?? query.check) !== undefined)
+      throw new RailkvError('NOT_A_HOLD', 'the order is paid', {
+        metadata: { action: 'correct', orderId: id },
+      });
+    // The form of a new purchase has the same address as that of the paid order.
+    if (state === 'sold' && kindOf(formOf(view)) !== 'change')
+      view.alerts = html`<div class="wrap stack alerts">${notice('plain', html`${texts.paidEarlier} <a href="${view.link(`/orders/${id}`)}">${texts.viewOrder}</a>`)}</div>`;
     return { draft: newDraft(view, buyer) };
+  }
   // If the order was placed in another browser, its passengers are known only by their ids.
   const travellers = tickets.map((ticket) => ({
     ...NEW_TRAVELLER,
@@ -96,8 +135,8 @@ async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held
     ...heldSeatOf(ticket),
   }));
   const draft =
-    kept && (kept.replaces === id || state !== 'held')
-      ? kept
+    kept && (kept.replaces === id || kept.replaces === asked || state !== 'held')
+      ? { ...kept, replaces: kept.replaces && id }
       : { ...newDraft(view, buyer), travellers, replaces: id };
   return { draft, held: placed };
 }
@@ -154,6 +193,11 @@ async function order(view: View, buyer: Buyer, submitted: Draft): Promise<Respon
   const room = rooms[0] ?? submitted.room;
   let draft: Draft = { ...submitted, room, date: room && offers[0] && departureDate(offers[0]) };
   try {
+    // A form from the browser's history may name a reservation whose correction is paid, and would otherwise buy again.
+    const corrected =
+      draft.replaces && kindOf(draft) === 'single' && (await latestOrder(view, buyer, draft.replaces));
+    if (corrected && isPaid(corrected))
+      return goTo(view, draftLink(view, draft, '', { change: corrected.id }));
     if (!draft.isSaved) await saveDetails(view, buyer, draft);
     draft = { ...draft, isSaved: true };
     if (await isAheadOfPlace(view, offers))
@@ -199,28 +243,31 @@ async function saveDetails(view: View, buyer: Buyer, draft: Draft): Promise<void
   await savePassengers(view, buyer, draft);
 }
 
-/** Adds the buyer's own order that has the passenger's seat. The store does not name the order, because it may be another buyer's. */
+/** Adds the buyer's own order that has the passenger on this train. The store does not name the order, because it may be another buyer's. */
 async function withOwnOrder(
   view: View,
   buyer: Buyer,
   draft: Draft,
   error: RailkvError,
 ): Promise<RailkvError> {
-  const { reason, message, metadata } = error;
+  const { reason, metadata } = error;
   if (reason !== 'PASSENGER_HOLDS_TRAIN') return error;
   const runs = (draft.rides ?? ridesOf(draft)).map(({ offer }) => tripOfOfferId(offer).run);
   const page = await optional(view.shop.sales.orders(buyer, { limit: ORDERS_EXAMINED }));
-  const own = page?.orders.find(
-    ({ id, order: { run, tickets } }) =>
-      id !== (draft.order ?? draft.replaces) &&
-      runs.some(({ line, train, date }) => line === run.line && train === run.train && date === run.date) &&
-      tickets.some(
-        ({ passengerId, state }) =>
-          passengerId === metadata['passenger'] && (state === 'held' || state === 'sold'),
-      ),
-  );
+  const bookings = page && (await view.shop.sales.bookings(buyer, page));
+  const own = bookings
+    ?.flatMap(({ all }) => all)
+    .find(
+      ({ id, order: { run, tickets } }) =>
+        id !== (draft.order ?? draft.replaces) &&
+        runs.some(({ line, train, date }) => line === run.line && train === run.train && date === run.date) &&
+        tickets.some(
+          ({ passengerId, state }) =>
+            passengerId === metadata['passenger'] && (state === 'held' || state === 'sold'),
+        ),
+    );
   return own
-    ? new RailkvError(reason, message, { metadata: { ...metadata, orderId: own.id, status: own.status } })
+    ? withFacts(error, { orderId: own.id, status: own.order.waiting ? 'waiting' : own.status })
     : error;
 }
 

@@ -1,15 +1,15 @@
 /** The checkout form of a ticket change: the old and the new train, and the amounts that the buyer confirms. */
 
-import { type ChangeQuote, RailkvError } from '../../../../client/index.js';
+import { type ChangeQuote, type Order, RailkvError } from '../../../../client/index.js';
+import { byWaiver } from '../../../sales/booking/journey.js';
 import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
-import { pageStatusOf } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
 import { departureDate, type Journey, remarks, timeline } from '../parts/journey.js';
 import { errorNotice, notice, render, sumRow } from '../parts/layout.js';
 import { WAIVERS } from '../parts/order-status.js';
 import { isRefusal } from '../texts/error-texts.js';
-import type { Html, View } from '../view.js';
+import { type Html, optional, type View } from '../view.js';
 import { checkChangingParty, draftFields, errorOf, NEW_TRAVELLER } from './draft.js';
 import type { Draft } from './draft-types.js';
 
@@ -37,7 +37,9 @@ export async function changeQuotePage(
     if (!(error instanceof RailkvError) || !isRefusal(error)) throw error;
     failure = error;
   }
-  await Promise.all([
+  const groups = quote && byWaiver(order, { passengers, quote });
+  const [freeRefund] = await Promise.all([
+    quote?.fee ? optional(sales.quoteRefund(buyer, id, passengers)) : undefined,
     view.translate([order.from, order.to, offer.from, offer.to]),
     view.loadPassengers(buyer),
   ]);
@@ -53,29 +55,41 @@ ${timeline(view, journey)}${remarks(view, journey)}</section>`;
 <h1>${texts.confirmChange}</h1>
 ${failure && errorNotice(view, failure)}${failure?.reason === 'BAD_CONNECTION' && notice('plain', texts.changeLastLegFirst)}
 ${train(texts.oldTrain, order, order.class)}${train(texts.newTrain, offer, kept.class)}
-${quote && confirmation(view, { ...kept, travellers, email: undefined, replaces: undefined, quote }, quote)}
+${groups && separately(view, kept, order, groups[0]!)}${freeRefund?.waiver === 'just-paid' && freeRefund.goodUntilMs && notice('plain', html`${texts.refundStillFree(format.moment(old.fromZone, freeRefund.goodUntilMs))} <a href="${view.link(`/orders/${id}/refund`)}">${texts.refundTickets}</a>`)}
+${quote && !groups && confirmation(view, { ...kept, travellers, email: undefined, replaces: undefined, quote }, quote)}
 <div class="row actions"><a class="button" href="${search}">${texts.otherTrains}</a><a class="button" href="${view.link(`/orders/${id}`)}">${texts.backToOrder}</a></div>
 </div>`;
   return await render(view, {
     title: texts.confirmChange,
     content,
     needs: ['checkout'],
-    status: failure ? pageStatusOf(failure) : 200,
+    failure,
   });
+}
+
+/** One change has one fee, so it is not offered if that would charge the passengers whose fee is waived. */
+function separately(view: View, draft: Draft, { tickets }: Order, waived: readonly string[]): Html {
+  const positions = tickets.flatMap(({ passengerId }, at) => (waived.includes(passengerId) ? at : []));
+  const names = view.passengers(waived);
+  return html`${notice('warn', view.texts.changeSeparately(names))}
+<a class="button primary" href="${draftLink(view, { ...draft, tickets: positions.join('') })}">${view.texts.changeOnly(names)}</a>`;
 }
 
 function confirmation(
   view: View,
   draft: Draft,
-  { paid, price, fee, toPay, back, currency, waiver }: ChangeQuote,
+  { paid, price, fee, fees, toPay, back, currency, waiver }: ChangeQuote,
 ): Html {
   const { texts, format } = view;
   const row = (name: string, amount: number, kind?: string): Html =>
     sumRow(name, format.money(amount, currency), kind);
   const cost = toPay - back;
+  const feeRows = fees?.map(({ kind, percent, amount }) =>
+    row(kind === 'change' ? texts.feeForChange(percent) : texts.feeOnDifference(percent), amount),
+  );
   return html`<form class="card stack" method="post" action="${draftLink(view, draft)}" data-checkout>${draftFields(draft)}
 <div><h2>${texts.passengers}</h2><ul>${draft.travellers.map(({ id = '' }) => html`<li><bdi>${view.passenger(id)}</bdi></li>`)}</ul></div>
-<dl class="sums">${row(texts.oldFares, paid)}${row(texts.newFares, price)}${row(texts.changeFee, fee)}
+<dl class="sums">${row(texts.oldFares, paid)}${row(texts.newFares, price)}${feeRows ?? row(texts.changeFee, fee)}
 ${cost < 0 ? row(texts.back, -cost, 'total') : row(texts.changeCost, cost, 'total')}</dl>
 ${toPay > 0 && notice('plain', texts.paysInFull(format.money(back, currency)))}
 ${waiver && notice('plain', texts[WAIVERS[waiver]])}

@@ -263,11 +263,15 @@ export function editDraft(draft: Draft, edit: string): Draft {
 export function checkDraft({ texts }: View, draft: Draft): DraftErrors | undefined {
   if (kindOf(draft) === 'change') return undefined;
   const ordered = asOrdered(draft);
-  const { travellers, hasExtraSeats, replaces } = ordered;
+  const { travellers, hasExtraSeats, replaces, refusal } = ordered;
   const names = travellers.map(({ document, id }) => id ?? normalizeDocument(document));
   const documents = names.map((name, at) => {
     if (name === undefined) return texts.invalidDocument;
-    return names.indexOf(name) < at ? texts.repeatedDocument : undefined;
+    // Only the order service can tell that a typed number is that of a saved passenger.
+    const isRefused =
+      refusal?.metadata['rule'] === 'repeatedPassenger' &&
+      refusal.metadata['field'] === `passengers[${at}].document`;
+    return names.indexOf(name) < at || isRefused ? texts.repeatedDocument : undefined;
   });
   const labels = travellers.map(({ label }) =>
     label === '' || isLabel(label) ? undefined : texts.invalidLabel,

@@ -10,7 +10,6 @@ import { html } from '../../http/html.js';
 import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
 import { kindOf, outwardOf } from '../booking-form.js';
 import { takesAnyAddress } from '../pages/contact.js';
-import { pageStatusOf } from '../pages/errors.js';
 import { obstacleOf } from '../pages/trains.js';
 import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
 import { icon } from '../parts/icons.js';
@@ -19,9 +18,10 @@ import {
   type Journey,
   remarks,
   routeOf,
+  searchLink,
+  spanOf,
   timeline,
   timezoneOf,
-  trainsLink,
 } from '../parts/journey.js';
 import { errorNotice, field, fold, hidden, notice, render, select, steps } from '../parts/layout.js';
 import { changeNote } from '../parts/timeline.js';
@@ -180,17 +180,14 @@ ${card && fold('conditions', texts.readTerms, false, card)}
 ${summary(view, booking)}
 </form>
 </div>`;
-  const status = failure ? pageStatusOf(failure) : errors && 400;
   return await render(view, {
     title,
     content,
     needs: ['checkout', kind === 'itinerary' && 'legs', offersOthers && 'search'],
-    status: status ?? 200,
+    failure,
+    ...(errors && !failure && { status: 400 }),
   });
 }
-
-/** The journey from the start of the first leg to the end of the last. */
-const spanOf = (legs: readonly Journey[]): Journey => ({ ...legs[0]!, to: legs.at(-1)!.to });
 
 function heading(view: View, title: string, legs: readonly Journey[]): Html {
   const journey = spanOf(legs);
@@ -198,15 +195,13 @@ function heading(view: View, title: string, legs: readonly Journey[]): Html {
 }
 
 /** The address of the search that has led to this draft. */
-function searchLink(view: View, draft: Draft, trains: readonly Journey[]): string {
-  const { length } = outwardOf(draft);
-  const firstReturnTrain = draft.back && trains[length];
-  return trainsLink(
+const otherTrainsLink = (view: View, draft: Draft, trains: readonly Journey[]): string =>
+  searchLink(
     view,
-    spanOf(trains.slice(0, length)),
-    firstReturnTrain ? { return: departureDate(firstReturnTrain) } : {},
+    draft.waitlist ? trains.slice(0, 1) : trains,
+    draft.travellers.length,
+    draft.back ? outwardOf(draft).length : undefined,
   );
-}
 
 async function unavailablePage(
   view: View,
@@ -227,7 +222,7 @@ ${notice('bad', failure ? errorText(failure, view.language) : texts.notBookable)
 ${draft.replaces && notice('plain', html`${texts.reservationKept} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${texts.backToPayment}</a>`)}
 ${!draft.travellers.every(isBlank) && notice('good', texts.passengersKept)}
 ${kindOf(draft) !== 'itinerary' && (await alternatives(view, offer, draft))}
-<div class="row actions"><a class="button" href="${searchLink(view, draft, trains)}">${icon('search')}${texts.otherTrains}</a>
+<div class="row actions"><a class="button" href="${otherTrainsLink(view, draft, trains)}">${icon('search')}${texts.otherTrains}</a>
 ${offer.currency === '' && html`<a class="button primary" href="${draftLink(view, draft)}">${texts.tryAgain}</a>`}</div>
 </div>`;
   return await render(view, { title: blocker, content, needs: ['checkout', 'search'], status: 409 });
@@ -285,7 +280,7 @@ function travellerFields(view: View, booking: Checkout, traveller: Traveller, at
     name: 'label',
     label: texts.label,
     value: traveller.label,
-    attributes: html`maxlength="${LABEL_LENGTH_MAX}" autocomplete="off" placeholder="${texts.labelExample}"`,
+    attributes: html`maxlength="${LABEL_LENGTH_MAX}" placeholder="${texts.labelExample}"`,
     error: errors?.labels[at],
   });
   return html`<fieldset class="traveller"><legend>${texts.passengerNumber(at + 1)}</legend>
@@ -329,7 +324,7 @@ ${editButton(view, draft, 'link', `retype:${at}`, `document-${at}`, texts.otherN
     name: 'document',
     label: texts.document,
     value: document,
-    attributes: html`required maxlength="${TYPED_LENGTH_MAX}" autocomplete="off" placeholder="${texts.documentExample}" autocapitalize="characters" spellcheck="false"`,
+    attributes: html`required maxlength="${TYPED_LENGTH_MAX}" placeholder="${texts.documentExample}" autocapitalize="characters" spellcheck="false"`,
     error: errors?.documents[at],
   });
   return html`<div class="wide">${number}</div>`;
@@ -438,6 +433,6 @@ ${editButton(view, draft, 'link without-script', 'total', 'summary', texts.updat
 <div data-retrying role="status" hidden>${notice('warn', texts.stillTrying)}</div>
 <button class="button primary">${action}</button></div>
 <p class="hint">${trains.some(({ room }) => room) ? texts.reserveInRoomHint : hint}<br>
-<a class="link" href="${searchLink(view, draft, trains)}">${texts.otherTrains}</a></p>
+<a class="link" href="${otherTrainsLink(view, draft, trains)}">${texts.otherTrains}</a></p>
 </section>`;
 }

@@ -6,14 +6,15 @@ import {
   type OrderContact,
   type RailkvError,
 } from '../../../../client/index.js';
-import { changesAnyOf } from '../../../sales/booking/links.js';
+import { changedFrom, changesAnyOf } from '../../../sales/booking/links.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import type { Buyer } from '../../gateway.js';
 import { embed, html } from '../../http/html.js';
-import type { BuyerOrder } from '../../sales/sales.js';
-import { pageStatusOf } from '../pages/errors.js';
+import type { BuyerBooking, BuyerOrder } from '../../sales/sales.js';
+import { loadBooking } from '../orders/linked.js';
+import { refundNotices } from '../orders/refund-notices.js';
 import { draftLink } from '../parts/booking-link.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, timeline, timezoneOf } from '../parts/journey.js';
@@ -30,34 +31,27 @@ function correction(view: View, { id, order, links }: BuyerOrder): Html | undefi
   return html`<a class="button" href="${link}">${view.texts.changePassengers}</a>`;
 }
 
-/** The orders that the payment is for. The booking of a change is the itinerary that it belongs to, which is already paid. */
-const ordersOf = ({ order, booking }: BuyerOrder): readonly Order[] =>
-  booking?.reference === order.reference ? booking.orders : [order];
-
-/** @param changeNotices The notices about the railway's changes to the train. */
 export async function paymentPage(
   view: View,
   buyer: Buyer,
   placed: BuyerOrder,
-  changeNotices: Html,
   failure: RailkvError | undefined,
 ): Promise<Response> {
   const { texts } = view;
   const { sales } = view.shop;
   const { order } = placed;
   const { money } = order;
-  const orders = ordersOf(placed);
   const old = placed.links.find(({ relation }) => relation === 'replaces');
-  const missing = old ? 0 : (placed.booking?.unanswered.length ?? 0);
   const title = order.waiting ? texts.titlePrepay : texts.titleHeld;
-  const [replaced, terms, contact, isUncharged] = await Promise.all([
+  const [booking, replaced, terms, contact, isUncharged] = await Promise.all([
+    loadBooking(view, buyer, placed),
     old && view.orWarn('unreadOrder', sales.order(buyer, orderIdOf(old.reference))),
     view.orWarn('unreadTerms', sales.terms()),
     view.orWarn('unreadContact', sales.contact(buyer)),
     cameBackUnpaid(view, placed),
-    view.loadPassengers(buyer),
-    view.translate(orders.flatMap(({ from, to }) => [from, to])),
   ]);
+  const missing = old ? 0 : booking.failures.length;
+  const hasOtherTrains = booking.all.some((each) => each !== placed && each.links.length > 0);
   const isWithdrawn = replaced?.order.withdrawn !== undefined;
   const ended = replaced?.tickets.flatMap(({ state, passengerId }) => (state === 'sold' ? [] : passengerId));
   const isVoid = replaced && ended && !isWithdrawn && changesAnyOf(order, replaced.order, ended);
@@ -70,21 +64,21 @@ export async function paymentPage(
       order,
       { ...terms, ...(money.refundTerms && { refund: money.refundTerms }) },
       reduced,
-      orders.length > 1,
+      hasOtherTrains,
     );
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepPayment')}
 <h1>${title}</h1>
-${failure && errorNotice(view, failure)}${changeNotices}${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}
+${failure && errorNotice(view, failure)}${holdNotices(view, placed)}${refundNotices(view, booking)}${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}
 ${order.waiting && notice('plain', texts.waitlistIntro)}
 ${old && money && (isWithdrawn || isVoid ? notice('warn', isVoid ? texts.changeIsVoid : texts.oldTrainCancelled) : notice('plain', texts.paysInFull(view.format.money(old.refund ?? 0, money.currency))))}
-<div class="columns paying">${reservation(view, buyer, placed)}${payment(view, placed, { contact, hasTerms: card !== undefined, canPay: placed.can.pay && !isVoid, isUncharged })}${card}</div>
+<div class="columns paying">${reservation(view, buyer, booking, placed)}${payment(view, placed, { contact, hasTerms: card !== undefined, canPay: placed.can.pay && !isVoid, isUncharged })}${card}</div>
 </div>`;
   return await render(view, {
     title,
-    needs: ['checkout', orders.length > 1 && 'legs'],
+    needs: ['checkout', hasOtherTrains && 'legs'],
     content,
-    status: failure ? pageStatusOf(failure) : 200,
+    failure,
   });
 }
 
@@ -99,37 +93,48 @@ async function cameBackUnpaid(view: View, { id, order, can }: BuyerOrder): Promi
   return link?.state === 'open';
 }
 
-function reservation(view: View, buyer: Buyer, placed: BuyerOrder): Html {
+/** Renders notices about the railway's changes to the train since the seats were held. */
+function holdNotices({ texts, format }: View, { order, changes, fromZone, toZone }: BuyerOrder): Html {
+  const { boughtTimes: was } = order;
+  return html`${order.suspension && notice('warn', texts.suspended)}
+${was && notice('warn', texts.timesWere(`${format.moment(fromZone, was.departureMs)} – ${format.moment(toZone, was.arrivalMs)}`))}
+${changes.some(({ kind }) => kind === 'reseated') && notice('warn', texts.reseated)}`;
+}
+
+function reservation(view: View, buyer: Buyer, booking: BuyerBooking, placed: BuyerOrder): Html {
   const { texts, format } = view;
   const { id, order, price } = placed;
   // Only the browser's draft has the whole numbers, and only until it is edited.
   const draft = view.shop.drafts
     .of(view.context, buyer.name)
     .find((each) => each.isPlaced && each.replaces === id);
+  // A number has its own row, because one that is broken across lines looks too short.
   const typed = (at: number): Html | undefined => {
     const number = normalizeDocument(draft?.travellers[at]?.document ?? '');
     return number === undefined
       ? undefined
-      : html`<br><span class="reference">${texts.typedDocument(number, [...number].length)}</span>`;
+      : html`<div class="row"><dt class="hint">${texts.pleaseCheck([...number].length)}</dt><dd class="reference nowrap">${number}</dd></div>`;
   };
   const { money } = order;
-  const legs = order.waitUntilMs === undefined ? ordersOf(placed) : [order];
+  const { legs: bought, returnFrom } = booking.itineraries[0]!;
+  const legs = bought.map((each) => each.order);
+  const choices = booking.all.map((each) => each.order);
   const rows = order.tickets.map(
     ({ passengerId, kind, coach, seat }, at) =>
-      html`<div><dt><b><bdi>${view.passenger(passengerId)}</bdi></b><br><span class="hint">${format.fareKind(kind)}${legs.length === 1 && seat && ` · ${texts.seatInCoach(coach, seat)}`}</span>${typed(at)}</dt>
-<dd>${money && format.money(sum(legs.map((leg) => leg.money?.fares[at] ?? 0)), money.currency)}</dd></div>`,
+      html`<div><dt><b><bdi>${view.passenger(passengerId)}</bdi></b><br><span class="hint">${format.fareKind(kind)}${legs.length === 1 && seat && ` · ${texts.seatInCoach(coach, seat)}`}</span></dt>
+<dd>${money && format.money(sum(legs.map((leg) => leg.money?.fares[at] ?? 0)), money.currency)}</dd></div>${typed(at)}`,
   );
   const seats = (leg: Order): Html =>
     html`<ul><li>${format.seatClass(leg.class)} · ${leg.tickets.length > 1 && `${texts.passengerCount(leg.tickets.length)} · `}${format.money(sum(leg.money?.fares ?? []), money?.currency ?? '')}</li>${leg.tickets.map(({ coach, seat }) => html`<li>${texts.seatInCoach(coach, seat)}</li>`)}</ul>`;
   const several = order.waiting
-    ? html`${choiceList(view, ordersOf(placed))}<p class="hint">${texts.waitUntil} <b>${format.moment(placed.fromZone, waitEndMs(ordersOf(placed)))}</b><br>${texts.prepayHint}</p>`
-    : legs.length > 1 && directions(view, legs, placed.booking?.returnFrom, seats);
+    ? html`${choiceList(view, choices)}<p class="hint">${texts.waitUntil} <b>${format.moment(placed.fromZone, waitEndMs(choices))}</b><br>${texts.prepayHint}</p>`
+    : legs.length > 1 && directions(view, legs, returnFrom, seats);
   const correct = correction(view, placed);
   return html`<section class="card stack">
 <div><h2>${texts.orderDetails}</h2>${!several && html`<p class="hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)}</p>`}</div>
 ${several || [timeline(view, order), remarks(view, order)]}
 <dl class="sums">${rows}${money && html`<div class="total"><dt>${texts.total}</dt><dd>${format.money(price, money.currency)}</dd></div>`}</dl>
-${correct && html`<div class="row actions">${correct}</div>`}
+${correct ? html`<div class="row actions">${correct}</div>` : !changedFrom(order) && html`<p class="hint">${texts.howToCorrect}</p>`}
 </section>`;
 }
 
@@ -176,6 +181,7 @@ export async function confirmCancellation(view: View): Promise<Response> {
   const placed = await view.shop.sales.order(await view.buyer(), context.req.param('id') ?? '');
   const link = view.link(`/orders/${placed.id}`);
   if (!placed.can.cancel) return context.redirect(link, 303);
+  const { order } = placed;
   const correct = correction(view, placed);
   const [title, detail, stay, leave] =
     placed.status === 'waiting'
@@ -187,7 +193,7 @@ export async function confirmCancellation(view: View): Promise<Response> {
           texts.cancelNow,
         ];
   const actions = html`<form class="stack answers" method="post" action="${link}"><a class="button primary" href="${link}">${stay}</a>
-${correct}<button class="button danger">${leave}</button></form>`;
+${correct}<button class="button danger" name="${order.waiting ? 'leave' : 'cancel'}">${leave}</button></form>`;
   return await render(view, {
     title,
     content: message('alert', title, detail, actions),

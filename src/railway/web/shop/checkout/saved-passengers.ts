@@ -7,6 +7,7 @@ import {
 } from '../../../../client/index.js';
 import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
+import type { BuyerOrder } from '../../sales/sales.js';
 import { icon } from '../parts/icons.js';
 import { render } from '../parts/layout.js';
 import type { View } from '../view.js';
@@ -19,14 +20,27 @@ export const looksLike = (
 ): boolean =>
   label === saved.label && normalizeDocument(document)?.endsWith(documentEnding(saved.id) ?? ' ') === true;
 
+/** Whether the buyer's orders have a passenger only in reservations that have ended unpaid, or that are being corrected. */
+function wasGivenUp(
+  passenger: string,
+  orders: readonly BuyerOrder[],
+  corrected: string | undefined,
+): boolean {
+  const own = orders.filter(({ tickets }) => tickets.some(({ passengerId }) => passengerId === passenger));
+  return (
+    own.length > 0 &&
+    own.every(({ id, status }) => id === corrected || status === 'cancelled' || status === 'expired')
+  );
+}
+
 /**
- * Namesakes are both kept, unless nothing would tell them apart.
+ * Namesakes are both kept, unless nothing would tell them apart, or the earlier one may have had a mistyped number.
  * @throws RailkvError INVALID_REQUEST if a saved passenger would be renamed or replaced, and the buyer has not been asked.
  */
 export async function savePassengers(
   { shop }: View,
   buyer: Buyer,
-  { travellers, replacesSaved }: Draft,
+  { travellers, replaces, replacesSaved }: Draft,
 ): Promise<void> {
   const save = travellers.flatMap(({ label, document, id, kind }) =>
     label && !id ? [{ label, document, kind }] : [],
@@ -36,10 +50,16 @@ export async function savePassengers(
     shop.sales.savedPassengers(buyer),
     shop.gateway.railkv.orders.passengerIds(save.map(({ document }) => document)),
   ]);
+  const party = [...ids, ...travellers.flatMap(({ id }) => id ?? [])];
+  const namesakes = saved.filter(
+    ({ id, label }) => !party.includes(id) && save.some((each) => each.label === label),
+  );
+  const orders = namesakes.length > 0 ? (await shop.sales.orders(buyer)).orders : [];
+  const mistyped = namesakes.filter(({ id }) => wasGivenUp(id, orders, replaces));
   const replaced = saved.filter((old) =>
     ids.includes(old.id)
       ? save[ids.indexOf(old.id)]?.label !== old.label
-      : save.some((each) => looksLike(each, old)),
+      : mistyped.includes(old) || save.some((each) => looksLike(each, old)),
   );
   const unasked = replaced.find(({ id }) => !replacesSaved?.includes(id));
   if (unasked)

@@ -14,13 +14,13 @@ interface ReducedFare {
 export function termsCard(
   view: View,
   journey: Journey,
-  { refund, conditions }: Partial<SaleTerms>,
+  { refund, changeFeePercent = 0, conditions }: Partial<SaleTerms>,
   fares: readonly ReducedFare[],
   hasOtherTrains: boolean,
 ): Html | undefined {
   if (refund === undefined && fares.length === 0) return undefined;
   return html`<div class="card terms" id="terms" tabindex="-1">
-${refund && refundFees(view, journey, refund, hasOtherTrains)}${fares.length > 0 && fareConditions(view, fares, conditions ?? [])}
+${refund && refundFees(view, journey, refund, changeFeePercent, hasOtherTrains)}${fares.length > 0 && fareConditions(view, fares, conditions ?? [])}
 </div>`;
 }
 
@@ -29,6 +29,7 @@ function refundFees(
   view: View,
   journey: Journey,
   { fees, free, freeFromDelayMs }: RefundTerms,
+  changeFeePercent: number,
   hasOtherTrains: boolean,
 ): Html {
   const { texts, format, nowMs } = view;
@@ -55,6 +56,8 @@ function refundFees(
       freeFromDelayMs !== undefined &&
       texts.freeIfLate(texts.duration(0, Math.ceil(freeFromDelayMs / 60_000))),
     texts.fullIfCancelled,
+    changeFeePercent > 0 && texts.changeFeeIs(changeFeePercent),
+    hasFee && texts.cheaperChange,
   ];
   return html`<section><h2>${texts.refundTerms}</h2>
 <dl class="fees">${rows}<div><dt>${texts.afterDeparture}</dt><dd>${texts.noRefund}</dd></div></dl>

@@ -5,9 +5,8 @@ import { timedTrainName } from '../../../sales/texts/names.js';
 import { html } from '../../http/html.js';
 import { ROOM_AGE_MS_MAX } from '../../sales/catalogue.js';
 import { kindOf, outwardOf, ridesOf } from '../booking-form.js';
-import { pageStatusOf } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
-import { departureDate, remarks, timeline, timezoneOf, trainsLink } from '../parts/journey.js';
+import { departureDate, remarks, searchLink, timeline, timezoneOf } from '../parts/journey.js';
 import { hidden, message, notice, render, steps } from '../parts/layout.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
@@ -98,7 +97,7 @@ ${hasChosenSeats(draft) && html`<div>${chosenSeats(view, draft, waitStatus)}<p c
 <div data-fields hidden>${draftFields(draft)}${waitId && hidden('wait', waitId)}</div>
 </form>
 <section class="card stack">${trains(view, waitStatus)}
-<p class="row spread hint">${offer && `${format.seatClass(draft.class)} · `}${texts.passengerCount(draft.travellers.length)}${offer && html`<a class="link" href="${trainsLink(view, offer)}">${texts.otherTrains}</a>`}</p></section>
+<p class="row spread hint">${offer && `${format.seatClass(draft.class)} · `}${texts.passengerCount(draft.travellers.length)}${offer && html`<a class="link" href="${searchLink(view, [offer], draft.travellers.length)}">${texts.otherTrains}</a>`}</p></section>
 </div>`;
   return await render(view, { title: texts.waitingRoom, content, needs: ['checkout'] });
 }
@@ -161,8 +160,13 @@ function retryPage(view: View, draft: Draft): Response | Promise<Response> {
     : [texts.notOrderedYet, errorText(failure, view.language), texts.tryAgain];
   const form = html`<form class="stack" method="post" action="${draftLink(view, draft)}" data-checkout>${draftFields(draft)}
 <div data-retrying hidden>${notice('warn', texts.stillTrying)}</div><button class="button primary">${action}</button></form>`;
-  const status = draft.uncertain ? 202 : pageStatusOf(failure);
-  return render(view, { title, content: message('clock', title, detail, form), needs: ['checkout'], status });
+  return render(view, {
+    title,
+    content: message('clock', title, detail, form),
+    needs: ['checkout'],
+    failure,
+    ...(draft.uncertain && { status: 202 }),
+  });
 }
 
 const figure = (name: string, value: string | number): Html =>

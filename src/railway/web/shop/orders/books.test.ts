@@ -58,7 +58,7 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])('the pages agree with the bank in histo
   const byClerk = (placed: BuyerOrder, tickets: number[]): Promise<void> =>
     refund(clerk, staffPath(placed, ...tickets), 'Fee ¥[\\d,.]+ Refund ¥[\\d,.]+ Refund', 'Refund ¥');
   const inFull = (placed: BuyerOrder, tickets: number[]): Promise<void> =>
-    refund(clerk, staffPath(placed, ...tickets), 'with your name\\. Refund', 'in full');
+    refund(clerk, staffPath(placed, ...tickets), 'the buyer cannot\\. Refund', 'in full');
   const whileLate =
     (step: typeof byBuyer): typeof byBuyer =>
     async (placed, tickets) => {
@@ -78,26 +78,22 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])('the pages agree with the bank in histo
 
   async function checkOrders(): Promise<void> {
     const paid = (await orders()).filter(({ order }) => order.money?.state === 'paid');
-    const shown = { kept: 0, fees: 0 };
+    const valid = paid.flatMap(({ tickets }) => tickets.filter(({ state }) => state === 'sold'));
+    const kept = sites.bankBalance();
+    const fees = kept - sum(valid.map(({ fare }) => fare));
+    const fares = sum(paid.flatMap(({ tickets }) => tickets.map(({ fare }) => fare)));
     for (const placed of paid) {
       const { text } = await shop.open(`/en/orders/${placed.id}`);
       const of = (label: string): number => amountOf(text, label);
-      const kept = of('Total(?: after refunds)?');
-      if (text.includes('Total after refunds'))
-        expect(of('Paid') + of('an earlier change') - of('the new tickets') - of('Refunded'), text).toBe(
-          kept,
-        );
-      shown.kept += kept;
-      shown.fees += of('total includes');
+      expect([of('Total(?: after refunds)?'), of('total includes')], text).toEqual([kept, fees]);
+      expect(fares - of('the earlier fares'), text).toBe(kept + of('Refunded(?= −)'));
+      if (text.includes('Total after refunds')) expect(of('Paid') - of('Refunded(?= −)'), text).toBe(kept);
       const staff = (await clerk.open(staffPath(placed))).text;
       expect([amountOf(staff, 'Refund paid'), amountOf(staff, 'Fees kept')], staff).toEqual([
-        of('Refunded'),
-        of('total includes'),
+        of('Refunded(?= −)'),
+        fees,
       ]);
     }
-    const valid = paid.flatMap(({ tickets }) => tickets.filter(({ state }) => state === 'sold'));
-    const balance = sites.bankBalance();
-    expect(shown).toEqual({ kept: balance, fees: balance - sum(valid.map(({ fare }) => fare)) });
   }
 
   await sites.buy(5);

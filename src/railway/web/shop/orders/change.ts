@@ -19,7 +19,7 @@ import { STATION_LENGTH_MAX } from '../parts/search-form.js';
 import { selectionOf, timeField } from '../parts/train-filters.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
-import { legsOf, legTabs } from './linked.js';
+import { legTabs, loadBooking, unpaidChangeNotices } from './linked.js';
 import { orderIdOf, redirectToOrder } from './order.js';
 import { describeTicket } from './refund.js';
 
@@ -37,14 +37,14 @@ export async function showChange(view: View): Promise<Response> {
   const placed = await view.shop.sales.order(buyer, orderIdOf(view));
   if (!placed.can.change) return redirectToOrder(view, placed);
   const { id, order, fromZone } = placed;
-  await Promise.all([
-    view.translate([order, ...legsOf(placed)].flatMap(({ from, to }) => [from, to])),
-    view.loadPassengers(buyer),
-  ]);
+  const booking = await loadBooking(view, buyer, placed);
   const unused = order.tickets.flatMap(({ state, checked }, at) => (state === 'sold' && !checked ? at : []));
-  const chosen = unused.filter(
-    (at) => view.query.date === undefined || req.queries('ticket')?.includes(String(at)),
+  // One change has one fee, so the passengers who need not pay it are proposed by themselves.
+  const free = unused.filter((at) =>
+    booking.free.get(order.reference)?.includes(order.tickets[at]!.passengerId),
   );
+  const proposed = view.query.date !== undefined ? [] : free.length > 0 ? free : unused;
+  const chosen = unused.filter((at) => req.queries('ticket')?.includes(String(at)) ?? proposed.includes(at));
   const given = (name: keyof Query): string | undefined =>
     view.query[name]?.trim().slice(0, STATION_LENGTH_MAX);
   const query = {
@@ -68,10 +68,10 @@ export async function showChange(view: View): Promise<Response> {
     : html`<div class="row spread"><ul>${chosen.map((at) => html`<li>${hidden('ticket', at)}${describeTicket(view, order.tickets[at]!)}</li>`)}</ul>
 ${unused.length > 1 && html`<a class="link" href="${view.link(`/orders/${id}/change`)}">${texts.otherPassengers}</a>`}</div>`;
   const isFault = typeof found === 'string';
-  const tabs = legTabs(view, placed, '/change');
+  const tabs = legTabs(view, booking, placed, '/change');
   const content = html`<div class="wrap narrow page stack">
 <h1>${texts.changeTickets}</h1>${tabs}
-${isFault && notice('bad', found)}
+${isFault && notice('bad', found)}${unpaidChangeNotices(view, booking)}
 <section class="card stack"><div><h2>${texts.oldTrain}</h2><p class="hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)}</p></div>${timeline(view, order)}</section>
 <form class="card stack" action="${view.link(`/orders/${id}/change`)}">${who}
 <div class="row beside">${input('date', html`type="date" required`)}${timeField(view, texts.nearTicketTime)}</div>

@@ -2,15 +2,13 @@
 
 import { RailkvError } from '../../../../client/index.js';
 import { payerLink } from '../../../../rules/orders/order-links.js';
+import { hasReason, withFacts } from '../../../sales/public-error.js';
 import type { Buyer } from '../../gateway.js';
-import { html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { paymentPage } from '../checkout/payment.js';
 import { otherSeatsNotice } from '../checkout/seat-fallback.js';
-import { notice } from '../parts/layout.js';
 import { orderLink } from '../parts/order-status.js';
-import type { Html, View } from '../view.js';
-import { refundNotices } from './refund-notices.js';
+import type { View } from '../view.js';
 import { ticketsPage } from './tickets.js';
 import { confirmingPage, waiterPage } from './waiting.js';
 
@@ -42,9 +40,15 @@ function isPhone({ context: { req } }: View): boolean {
 }
 
 export const cancelOrder = (view: View): Promise<Response> =>
-  actOnOrder(view, async (buyer) =>
-    redirectToOrder(view, await view.shop.sales.cancel(buyer, orderIdOf(view))),
-  );
+  actOnOrder(view, async (buyer) => {
+    const action = (await view.form()).has('leave') ? 'leave' : 'cancel';
+    const ended = await view.shop.sales.cancel(buyer, orderIdOf(view)).catch((error: unknown) => {
+      throw hasReason(error, 'NOT_A_HOLD') ? withFacts(error, { action }) : error;
+    });
+    if (ended.status === 'served')
+      throw new RailkvError('NOT_A_HOLD', 'another choice has got seats', { metadata: { action } });
+    return redirectToOrder(view, ended);
+  });
 
 export const redirectToOrder = (view: View, { id }: BuyerOrder, query?: [string, string][]): Response =>
   view.context.redirect(view.link(`/orders/${id}`, query), 303);
@@ -74,19 +78,8 @@ async function orderPage(view: View, buyer: Buyer, failure?: RailkvError): Promi
   const payer = payerLink(order)?.reference;
   if (placed.status === 'waiting' && payer === undefined)
     return await waiterPage(view, buyer, placed, failure);
-  if (payer === undefined) return await paymentPage(view, buyer, placed, holdNotices(view, placed), failure);
+  if (payer === undefined) return await paymentPage(view, buyer, placed, failure);
   const isOpen = booking?.orders.some(({ reference, state }) => reference === payer && state === 'held');
   if (isOpen && !confirming && !failure) return view.context.redirect(orderLink(view, payer), 303);
-  return await confirmingPage(view, placed, failure);
-}
-
-/** Renders notices about the railway's changes to the train since the seats were held, and about the state of each refund. */
-function holdNotices(view: View, placed: BuyerOrder): Html {
-  const { texts, format } = view;
-  const { order, changes, fromZone, toZone } = placed;
-  const { boughtTimes: was } = order;
-  return html`${order.suspension && notice('warn', texts.suspended)}
-${was && notice('warn', texts.timesWere(`${format.moment(fromZone, was.departureMs)} – ${format.moment(toZone, was.arrivalMs)}`))}
-${changes.some(({ kind }) => kind === 'reseated') && notice('warn', texts.reseated)}
-${refundNotices(view, [placed])}`;
+  return await confirmingPage(view, buyer, placed, failure);
 }

@@ -4,29 +4,25 @@ import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/i
 import { returnsChangeFee } from '../../../../rules/orders/order-links.js';
 import { changeFeesBack } from '../../../sales/booking/change-fees.js';
 import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
-import { changedTo, changesAnyOf, isUnpaidChange } from '../../../sales/booking/links.js';
+import { changedTo, changesAnyOf } from '../../../sales/booking/links.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
-import type { BuyerOrder } from '../../sales/sales.js';
-import { pageStatusOf } from '../pages/errors.js';
+import type { BuyerBooking, BuyerOrder } from '../../sales/sales.js';
 import { departureDate, routeOf, timeline } from '../parts/journey.js';
 import { errorNotice, hidden, notice, render, sumRow } from '../parts/layout.js';
-import { ORDERS_EXAMINED, WAIVERS } from '../parts/order-status.js';
+import { WAIVERS } from '../parts/order-status.js';
 import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
-import { journeyOf, linkedOrders } from './linked.js';
+import { journeyOf, linkedBooking, loadBooking } from './linked.js';
 import { actOnOrder, orderIdOf, redirectToOrder } from './order.js';
 import { type Part, refundedQuery } from './refund-notices.js';
 
 interface QuotedPart extends Part {
   readonly quote: RefundQuote;
 }
-
-/** The refund page waits this long for the buyer's other orders, which may be on a line that is unavailable. */
-const OPEN_CHANGES_TIMEOUT_MS = 2_000;
 
 export const showRefund = (view: View): Promise<Response> =>
   actOnOrder(view, (buyer) => refundPage(view, buyer));
@@ -48,7 +44,9 @@ export const confirmRefund = (view: View): Promise<Response> =>
     )
       throw new RailkvError('INVALID_REQUEST', 'the form lacks the quoted amount or the passengers');
     const placed = await sales.order(buyer, orderIdOf(view));
-    const legs = (await journeyOf(view, buyer, placed)).filter(({ id }) => ids.includes(id));
+    const legs = wholeJourney(await linkedBooking(view, buyer, placed), placed).filter(({ id }) =>
+      ids.includes(id),
+    );
     if (changedCount(legs, party) > Number(form.get('changed') ?? Infinity))
       throw new RailkvError('ALREADY_CHANGED', 'a ticket was changed after the quote', {
         metadata: { action: 'refund' },
@@ -85,25 +83,22 @@ export const confirmRefund = (view: View): Promise<Response> =>
 const changedCount = (legs: readonly BuyerOrder[], party: readonly string[]): number =>
   sum([...new Set(legs)].map(({ order }) => party.filter((id) => changedTo(order, id)).length));
 
-/** Announces the unpaid changes that the order service cancels with this refund. The old order has no link to them. */
-async function openChanges(view: View, buyer: Buyer, parts: readonly Part[]): Promise<Html[]> {
-  const page = await view.orWarn(
-    'unreadChanges',
-    view.shop.sales.orders(buyer, { limit: ORDERS_EXAMINED, timeoutMs: OPEN_CHANGES_TIMEOUT_MS }),
-  );
-  if (page?.unanswered.length) view.unread.add('unreadChanges');
-  return (page?.orders ?? [])
-    .filter(
-      ({ order }) =>
-        isUnpaidChange(order) &&
-        parts.some(({ leg, passengers }) => changesAnyOf(order, leg.order, passengers)),
-    )
+/** Announces the unpaid changes that the order service cancels with this refund. */
+const openChanges = (view: View, { unpaidChanges }: BuyerBooking, parts: readonly Part[]): Html[] =>
+  unpaidChanges
+    .filter(({ order }) => parts.some(({ leg, passengers }) => changesAnyOf(order, leg.order, passengers)))
     .map(({ id, order }) =>
       notice(
         'warn',
         html`${view.texts.refundEndsChange(timedTrainName(order))} <a href="${view.link(`/orders/${id}`)}">${view.texts.viewOrder}</a>`,
       ),
     );
+
+/** @throws RailkvError if a leg cannot be read, because a part must not pass for the whole journey. */
+function wholeJourney(booking: BuyerBooking, placed: BuyerOrder): readonly BuyerOrder[] {
+  const [failure] = booking.failures;
+  if (failure !== undefined && placed.booking?.kind === 'itinerary') throw failure;
+  return journeyOf(booking, placed);
 }
 
 /** The amount that a train's tickets get back, or undefined if they have no quote. */
@@ -171,7 +166,8 @@ async function refundPage(
   const { texts, format } = view;
   const { req } = view.context;
   const placed = await view.shop.sales.order(buyer, orderIdOf(view));
-  const journey = await journeyOf(view, buyer, placed);
+  const booking = await loadBooking(view, buyer, placed);
+  const journey = wholeJourney(booking, placed);
   const legs = journey.filter((leg) => soldOf(leg).length > 0);
   if (legs.length === 0) return redirectToOrder(view, placed);
   const everyone = [
@@ -199,14 +195,8 @@ async function refundPage(
       );
   const { quoted, used } = await quoteParts(view, buyer, parts);
   const isQuoted = quoted.length > 0;
-  // A single order may have left the fee for its change in an earlier order.
-  const readsEarlier = journey.length === 1 && quoted.some(({ quote }) => returnsChangeFee(quote.waiver));
-  const [changes, linked] = await Promise.all([
-    isQuoted && openChanges(view, buyer, quoted),
-    readsEarlier ? view.orWarn('unreadChangeFees', linkedOrders(view, buyer, placed)) : journey,
-    view.translate(legs.flatMap(({ order }) => [order.from, order.to])),
-    view.loadPassengers(buyer),
-  ]);
+  if (booking.failures.length > 0 && quoted.some(({ quote }) => returnsChangeFee(quote.waiver)))
+    view.unread.add('unreadChangeFees');
 
   const link = view.link(`/orders/${placed.id}/refund`);
   const describe = (ticket: Ticket): Html =>
@@ -220,7 +210,7 @@ async function refundPage(
   const form = isQuoted
     ? html`<form class="card stack" method="post">
 <ul>${party.map((ticket) => html`<li>${hidden('passenger', ticket.passengerId)}${describe(ticket)}</li>`)}</ul>
-${hidden('changed', changed)}${amountList(view, quoted, legs.length > 1, linked ?? [])}${changes}${journey.some((leg) => leg.order.state === 'held' || (legs.includes(leg) && !trains.includes(leg))) && notice('plain', texts.keepsOtherTrains)}
+${hidden('changed', changed)}${amountList(view, quoted, legs.length > 1, booking.all)}${openChanges(view, booking, quoted)}${journey.some((leg) => leg.order.state === 'held' || (legs.includes(leg) && !trains.includes(leg))) && notice('plain', texts.keepsOtherTrains)}
 ${legs.length > 1 && html`<p><a class="link" href="${link}?choose=1">${texts.refundPart}</a></p>`}
 <p class="hint">${texts.refundIsFinal}</p>${buttons(view, placed.id, texts.refundNow)}</form>`
     : html`<form class="card stack" action="${link}">${hidden('chosen', 1)}
@@ -228,18 +218,26 @@ ${legs.length > 1 && html`<p><a class="link" href="${link}?choose=1">${texts.ref
 ${legs.length > 1 && html`<fieldset><legend><h2>${texts.chooseRefundTrains}</h2></legend>${legs.map((leg) => box('train', leg.id, trains.includes(leg), describeLeg(view, leg)))}</fieldset>`}
 ${buttons(view, placed.id, texts.showRefund)}</form>`;
   const { order } = legs[0]!;
-  const choseNone = !isQuoted && isSubmitted;
+  const fault =
+    !isQuoted &&
+    isSubmitted &&
+    (party.length === 0
+      ? texts.chooseOneTicket
+      : trains.length === 0
+        ? texts.chooseOneTrain
+        : texts.notOnTheseTrains);
   const title = isQuoted ? texts.confirmRefund : texts.refundTickets;
   const content = html`<div class="wrap narrow page stack">
 <h1>${title}</h1>
-${done.length > 0 && notice('warn', texts.refundedSoFar(done.join(', ')))}${failure && errorNotice(view, failure)}${choseNone && notice('bad', texts.chooseOneTicket)}${used}
+${done.length > 0 && notice('warn', texts.refundedSoFar(done.join(', ')))}${failure && errorNotice(view, failure)}${fault && notice('bad', fault)}${used}
 ${legs.length === 1 && html`<section class="card stack"><h2>${format.date(departureDate(order))}</h2>${timeline(view, order)}</section>`}
 ${form}
 </div>`;
   return await render(view, {
     title,
     content,
-    status: failure ? pageStatusOf(failure) : choseNone ? 400 : 200,
+    failure,
+    ...(fault && { status: 400 }),
   });
 }
 

@@ -4,6 +4,7 @@ import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
 import { addDays } from '../../../../rules/dates.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { dateIn } from '../../../../text/time-zones.js';
+import { passengersOf } from '../../../sales/booking/party-status.js';
 import { countTickets, ticketStatusOf } from '../../../sales/booking/status.js';
 import { bookingCode } from '../../../sales/booking-code.js';
 import { wrongPaymentOf } from '../../../sales/order-sums.js';
@@ -15,21 +16,23 @@ import { type TicketFile, type TicketStyle, ticketFile } from '../../../sales/ti
 import type { Buyer } from '../../gateway.js';
 import { downloadResponse } from '../../http/download.js';
 import { embed, html } from '../../http/html.js';
-import type { BuyerOrder, PricedOffer } from '../../sales/sales.js';
-import { pageStatusOf } from '../pages/errors.js';
+import type { BuyerBooking, BuyerOrder, PricedOffer } from '../../sales/sales.js';
+import { draftLink } from '../parts/booking-link.js';
 import { icon } from '../parts/icons.js';
-import { departureDate, remarks, routeOf, timeline, trainsLink } from '../parts/journey.js';
+import { departureDate, remarks, routeOf, searchLink, timeline } from '../parts/journey.js';
 import { badge, errorNotice, notice, render, steps } from '../parts/layout.js';
-import { alertOf, isMixed, STATES, stateBadge, statusBadge, strandedCount } from '../parts/order-status.js';
+import { alertOf, isMixed, STATES, stateBadge, statusBadge } from '../parts/order-status.js';
 import { ticketCard } from '../parts/ticket.js';
 import { CHANGE_NAMES } from '../texts/texts.js';
-import { type Html, optional, type View } from '../view.js';
+import type { Html, View } from '../view.js';
 import {
-  itineraryCard,
-  legsOf,
+  hasLegs,
+  itineraryCards,
   legTabs,
-  linkedOrders,
   linkNotices,
+  loadBooking,
+  lostJourney,
+  mayRefund,
   partyAlerts,
   replacementLink,
 } from './linked.js';
@@ -45,68 +48,73 @@ export async function ticketsPage(
   failure?: RailkvError,
 ): Promise<Response> {
   const { texts } = view;
-  const { order } = placed;
+  const { order, status } = placed;
   const isSold = order.state === 'sold';
-  const state = placed.status;
-  const legs = legsOf(placed);
-  const own = await alertOf(view, placed);
-  const others = own?.tone === 'bad' ? await nextTrains(view, placed) : [];
-  const linked = await readParty(view, buyer, placed);
-  const journey = legs.length > 0 ? linked : [placed];
-  const stops = [order, ...legs, ...(journey ?? []).map((each) => each.order), ...others].flatMap(
-    ({ from, to }) => [from, to],
-  );
-  await Promise.all([view.translate(stops), view.loadPassengers(buyer)]);
-  const warnings = await partyAlerts(view, placed, linked ?? []);
+  const [booking, own] = await Promise.all([loadBooking(view, buyer, placed), alertOf(view, placed)]);
+  const isStranded = own?.tone === 'bad';
+  const others =
+    isStranded && lostJourney(booking, placed).legs.length === 1 ? await nextTrains(view, placed) : [];
+  await view.translate(others.flatMap(({ from, to }) => [from, to]));
+  const warnings = partyAlerts(view, booking, placed);
   const broken = warnings.find(({ isBroken }) => isBroken);
-  const alert = broken ?? (isSold && own?.tone !== 'bad' ? warnings[0] : undefined) ?? own;
-  const recent = justRefunded(view, journey ?? [placed]);
-  const refunded = state === 'refunded' ? 0 : recent.flatMap(({ passengers }) => passengers).length;
+  const alert = broken ?? (isStranded || status === 'refunded' ? undefined : warnings[0]) ?? own;
+  const recent = justRefunded(view, booking.orders);
+  const refunded = status === 'refunded' ? 0 : recent.flatMap(({ passengers }) => passengers).length;
   const title =
-    alert?.title ?? (refunded > 0 ? texts.titleJustRefunded(refunded) : titleOf(view, placed, linked ?? []));
+    alert?.title ?? (refunded > 0 ? texts.titleJustRefunded(refunded) : titleOf(view, booking, placed));
   const hasBadge = !alert && refunded === 0 && !isMixed(order);
   const isReseated = isSold && placed.changes.some(({ kind }) => kind === 'reseated');
+  const itineraries = itineraryCards(view, booking, placed);
   const content = html`<div class="wrap narrow page stack">
 ${isSold && view.query.from === 'bank' && steps(view, 'stepTicket')}
 <div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${hasBadge && statusBadge(view, order)}</div>
 ${failure && errorNotice(view, failure)}
-${warnings.map(({ tone, detail }) => notice(tone, detail))}${broken && itineraryCard(view, placed, journey)}
-${own && notice(own.tone, own.detail)}${replacementLink(view, order, 'button primary')}
-${unpaidNotice(view, journey ?? [placed])}${refundNotices(view, journey ?? [placed], recent, linked)}${linkNotices(view, placed, linked !== undefined)}
+${warnings.map(({ tone, detail }) => notice(tone, detail))}${broken && itineraries}
+${own && notice(own.tone, own.detail)}${replacementLink(view, booking, placed, 'button primary')}
+${unpaidNotice(view, booking)}${refundNotices(view, booking, recent)}${linkNotices(view, booking, placed)}
 ${isReseated && notice('warn', texts.reseated)}
-${isSold && [legTabs(view, placed, '', journey), tickets(view, placed, own !== undefined, journey)]}${!broken && itineraryCard(view, placed, journey)}
+${isSold && [legTabs(view, booking, placed), tickets(view, booking, placed, own !== undefined)]}${!broken && itineraries}
 ${others.length > 0 && nextTrainList(view, placed, others)}
-${details(view, placed, journey, linked)}
+${details(view, booking, placed)}${!isSold && buyAgain(view, buyer, booking, placed)}
 ${history(view, placed)}
 </div>`;
-  return await render(view, {
-    title,
-    content,
-    needs: [legs.length > 1 && 'legs'],
-    status: failure ? pageStatusOf(failure) : 200,
-  });
+  return await render(view, { title, content, needs: [hasLegs(booking) && 'legs'], failure });
 }
 
 /** The heading of an order that the railway has not disrupted. */
-function titleOf({ texts, nowMs }: View, placed: BuyerOrder, linked: readonly BuyerOrder[]): string {
+function titleOf(view: View, booking: BuyerBooking, placed: BuyerOrder): string {
+  const { texts, nowMs } = view;
   const { order, status, confirming } = placed;
-  if (linked.some((each) => each.status === status && wrongPaymentOf(each.order)))
+  if (booking.orders.some((each) => each.status === status && wrongPaymentOf(each.order)))
     return texts.titleWrongAmount;
+  const isLive = (each: BuyerOrder): boolean => each.order.state === 'sold' || each.order.state === 'held';
+  if (status === 'served' && booking.orders.length > 1 && !booking.orders.some(isLive))
+    return texts.titleRefunded;
   if (status !== 'sold') return isMixed(order) ? texts.titleMixed : texts[STATES[status].title];
   if (hasArrived(order, nowMs)) {
-    const goesOn = linked.some((each) => each.status === 'sold' && !hasArrived(each.order, nowMs));
+    const goesOn = booking.orders.some((each) => each.status === 'sold' && !hasArrived(each.order, nowMs));
     return goesOn ? texts.titleArrived : texts.titleTravelled;
   }
   if (confirming) return texts.titleConfirming;
   return countTickets(order, 'sold') === 0 ? texts.titleChecked : texts.titleSold;
 }
 
-/** Returns the orders in which the party has or had tickets, or undefined if one cannot be read. */
-async function readParty(view: View, buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[] | undefined> {
-  if (placed.booking?.unanswered.length) return undefined;
-  return placed.links.every(({ kind }) => kind === 'choice')
-    ? [placed]
-    : await optional(linkedOrders(view, buyer, placed));
+/** Leads from an order that has ended to the search for its journey, and to its form while this browser has the input. */
+function buyAgain(view: View, buyer: Buyer, booking: BuyerBooking, placed: BuyerOrder): Html {
+  const { texts, shop, context } = view;
+  const { legs, passengers, returnFrom } = lostJourney(booking, placed);
+  const search = searchLink(
+    view,
+    legs.map(({ order }) => order),
+    passengers.length,
+    returnFrom,
+  );
+  const isRepeatable = booking.orders.every(
+    ({ order }) => order.money?.state !== 'paid' && !order.withdrawn && !order.correctedBy,
+  );
+  const draft =
+    isRepeatable && shop.drafts.of(context, buyer.name).find(({ replaces }) => replaces === placed.id);
+  return html`<div class="row actions screen-only">${draft && html`<a class="button" href="${draftLink(view, draft)}">${texts.orderAgain}</a>`}<a class="button" href="${search}">${icon('search')}${texts.findTrains}</a></div>`;
 }
 
 export const downloadTicket = (view: View): Promise<Response> =>
@@ -128,22 +136,13 @@ async function download(
 }
 
 /** @param hasAlert True if the top of the page already reports the delay or the suspension. */
-function tickets(
-  view: View,
-  placed: BuyerOrder,
-  hasAlert: boolean,
-  journey: readonly BuyerOrder[] | undefined,
-): Html {
+function tickets(view: View, booking: BuyerBooking, placed: BuyerOrder, hasAlert: boolean): Html {
   const { texts } = view;
   const { id, order, barcodes } = placed;
   const { delay: _delay, suspension: _suspension, ...onTime } = order;
   const link = view.link(`/orders/${id}`);
   // The page has the tickets of one leg, so a longer journey is printed from its file.
-  const isDirect = legsOf(placed).length < 2;
-  const hasUnused =
-    journey?.some(
-      (leg) => countTickets(leg.order, 'sold') > 0 && (leg.can.refund || !hasArrived(leg.order, view.nowMs)),
-    ) ?? true;
+  const isDirect = !hasLegs(booking);
   return html`${!hasAlert && !hasArrived(order, view.nowMs) && html`<p class="lead">${barcodes ? texts.showTicket : texts.showId}</p>`}
 ${remarks(view, hasAlert ? onTime : order)}
 ${placed.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, placed, ticket))}
@@ -152,7 +151,7 @@ ${placed.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, pla
 <a class="button" href="${link}/calendar">${icon('calendar')}${texts.addToCalendar}</a>
 ${isDirect && html`<button class="button with-script" type="button" data-print>${icon('print')}${texts.print}</button>`}
 ${placed.can.change && html`<a class="button" href="${link}/change">${icon('swap')}${texts.changeTickets}</a>`}
-${hasUnused && html`<a class="button" href="${link}/refund">${icon('refund')}${texts.refundTickets}</a>`}
+${(mayRefund(booking, placed) || booking.failures.length > 0) && html`<a class="button" href="${link}/refund">${icon('refund')}${texts.refundTickets}</a>`}
 </div>
 <p class="hint screen-only">${isDirect ? texts.downloadHint : texts.journeyDownloadHint}</p>`;
 }
@@ -166,7 +165,7 @@ async function nextTrains(view: View, { order, fromZone }: BuyerOrder): Promise<
     [date, addDays(date, 1)].map((day) => view.suggestTrains({ ...journey, date: day })),
   );
   const hasSeats = ({ classes }: PricedOffer): boolean =>
-    classes.some(({ price, seatsLeft }) => price !== undefined && seatsLeft >= strandedCount(order));
+    classes.some(({ price, seatsLeft }) => price !== undefined && seatsLeft >= passengersOf(order).length);
   const isOwn = ({ run }: PricedOffer): boolean =>
     run.train === order.run.train && run.date === order.run.date;
   return days
@@ -180,34 +179,24 @@ async function nextTrains(view: View, { order, fromZone }: BuyerOrder): Promise<
 
 function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly PricedOffer[]): Html {
   const { texts, format } = view;
-  const party = { passengers: String(strandedCount(order)) };
+  const count = passengersOf(order).length;
   const rows = offers.map((offer) => {
-    const open = offer.classes.filter(
-      ({ price, seatsLeft }) => price !== undefined && seatsLeft >= strandedCount(order),
-    );
+    const open = offer.classes.filter(({ price, seatsLeft }) => price !== undefined && seatsLeft >= count);
     const { class: name = '', price = 0 } = open.find((each) => each.class === order.class) ?? open[0] ?? {};
     return html`<li class="card stack order">${timeline(view, offer)}
 <div class="row spread"><p class="hint">${format.date(departureDate(offer), 'short')}</p>
-<a class="link" href="${view.link(`/book/${offer.id}`, { class: name, ...party })}"><span class="unseen">${timedTrainName(offer)}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
+<a class="link" href="${view.link(`/book/${offer.id}`, { class: name, passengers: String(count) })}"><span class="unseen">${timedTrainName(offer)}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
   });
-  return html`<section class="stack screen-only"><div class="row spread"><h2>${texts.otherTrainsWithSeats}</h2><a class="link" href="${trainsLink(view, order, party)}">${texts.allTrains}</a></div>
+  return html`<section class="stack screen-only"><div class="row spread"><h2>${texts.otherTrainsWithSeats}</h2><a class="link" href="${searchLink(view, [order], count)}">${texts.allTrains}</a></div>
 <ol class="stack">${rows}</ol></section>`;
 }
 
-/**
- * The passengers and fares of every train, and one total. A sold order shows its journey on the tickets instead.
- * @param journey Undefined if a leg cannot be read. The total is then omitted, because it would be too low.
- */
-function details(
-  view: View,
-  placed: BuyerOrder,
-  journey: readonly BuyerOrder[] | undefined,
-  linked: readonly BuyerOrder[] = [],
-): Html {
+/** The passengers and fares of every train, and one total. A sold order shows its journey on the tickets instead. */
+function details(view: View, booking: BuyerBooking, placed: BuyerOrder): Html {
   const { texts, format } = view;
   const { order, currency } = placed;
   const { state } = order;
-  const legs = journey ?? [placed];
+  const legs = booking.orders;
   const money = (amount: number): string | undefined => currency && format.money(amount, currency);
   const badgeOf = (leg: Order, ticket: Ticket): Html | false => {
     const status = ticketStatusOf(leg, ticket);
@@ -220,7 +209,8 @@ function details(
     return !isUsual && stateBadge(view, status === 'held' ? 'confirming' : status);
   };
   const rows = legs.flatMap(({ order: leg, tickets: all }) => {
-    const train = legs.length > 1 && html`<b>${shownTrainName(leg)} · ${routeOf(view, leg)}</b><br>`;
+    const train =
+      (legs.length > 1 || leg !== order) && html`<b>${shownTrainName(leg)} · ${routeOf(view, leg)}</b><br>`;
     // The seats on another train are on its own page.
     if (leg.reference !== order.reference)
       return html`<div><dt>${train}<span class="hint">${format.seatClass(leg.class)}${all.map((ticket) => html` · ${view.passenger(ticket.passengerId)} ${badgeOf(leg, ticket)}`)}</span></dt>
@@ -234,10 +224,9 @@ function details(
   });
   return html`<section class="card stack screen-only">
 <div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
-${state !== 'sold' && legs.length === 1 && timeline(view, order)}
-${currency && journey ? totals(view, rows, journey, linked, currency) : html`<dl class="sums">${rows}</dl>`}
+${state !== 'sold' && !hasLegs(booking) && timeline(view, order)}
+${totals(view, booking, rows)}
 <p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${embed(referenceMarkup(order.reference))}</span></p>
-${state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
 </section>`;
 }
 
@@ -252,7 +241,7 @@ function history(view: View, { order, changes, fromZone }: BuyerOrder): Html | u
     const money = amount ? ` · ${format.money(amount, currency)}` : '';
     const delay = delayS && ` · ${texts.delayed(format.duration(60_000 * Math.floor(delayS / 60)))}`;
     return [
-      html`<li>${name}${delay}${passengers && ` · ${passengers.map((id) => view.passenger(id)).join(', ')}`}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
+      html`<li>${name}${delay}${passengers && ` · ${view.passengers(passengers)}`}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
     ];
   });
   if (entries.length < 2) return undefined;

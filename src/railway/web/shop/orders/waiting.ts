@@ -5,11 +5,11 @@ import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import type { Buyer } from '../../gateway.js';
 import { embed, html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
-import { pageStatusOf } from '../pages/errors.js';
 import { errorNotice, notice, render, sumRow } from '../parts/layout.js';
 import { choiceList, waitEndMs } from '../parts/order-status.js';
 import type { View } from '../view.js';
-import { itineraryCard, legsOf, pollingLink } from './linked.js';
+import { itineraryCards, linkNotices, loadBooking, pollingLink } from './linked.js';
+import { refundNotices } from './refund-notices.js';
 
 export async function waiterPage(
   view: View,
@@ -18,16 +18,13 @@ export async function waiterPage(
   failure?: RailkvError,
 ): Promise<Response> {
   const { texts, format } = view;
-  const { id, order, booking, fromZone, price, currency = '' } = placed;
-  const choices = booking?.orders ?? [order];
-  await Promise.all([
-    view.translate(choices.flatMap(({ from, to }) => [from, to])),
-    view.loadPassengers(buyer),
-  ]);
+  const { id, order, fromZone, price, currency = '' } = placed;
+  const booking = await loadBooking(view, buyer, placed);
+  const choices = booking.all.map((choice) => choice.order);
   const link = view.link(`/orders/${id}`);
   const content = html`<div class="wrap narrow page stack">
 <h1>${texts.titleWaiting}</h1>
-${failure && errorNotice(view, failure)}
+${failure && errorNotice(view, failure)}${refundNotices(view, booking)}${linkNotices(view, booking, placed)}
 <section class="card stack"><dl class="figures">${sumRow(texts.waitUntil, format.moment(fromZone, waitEndMs(choices)))}${sumRow(texts.prepayment, format.money(price, currency))}</dl>
 <p>${texts.waitingDetail}</p>
 <div class="row actions"><a class="button primary" href="${link}">${texts.checkAgain}</a><a class="button" href="${link}/cancel">${texts.leaveWaitlist}</a></div></section>
@@ -39,31 +36,32 @@ ${failure && errorNotice(view, failure)}
   return await render(view, {
     title: texts.titleWaiting,
     content,
-    status: failure ? pageStatusOf(failure) : 200,
+    failure,
   });
 }
 
 /** Promises tickets only if the money is known to have arrived. The linked order may also have ended, or be unavailable. */
 export async function confirmingPage(
   view: View,
+  buyer: Buyer,
   placed: BuyerOrder,
   failure?: RailkvError,
 ): Promise<Response> {
   const { texts } = view;
-  await view.translate(legsOf(placed).flatMap(({ from, to }) => [from, to]));
+  const booking = await loadBooking(view, buyer, placed);
   const [title, detail] = placed.confirming
     ? [texts.titleConfirming, texts.confirmingDetail]
     : [texts.checkingOrder, texts.awaitsLinkedOrder];
   const content = html`<div class="wrap narrow page stack">
 <h1>${title}</h1>
 ${failure && errorNotice(view, failure)}${notice('plain', html`${detail} ${pollingLink(view, placed)}`)}
-${itineraryCard(view, placed)}
+${itineraryCards(view, booking, placed)}
 <p class="hint">${texts.reference} <span class="reference">${embed(referenceMarkup(placed.order.reference))}</span></p>
 </div>`;
   return await render(view, {
     title,
     content,
     needs: ['legs'],
-    status: failure ? pageStatusOf(failure) : 200,
+    failure,
   });
 }

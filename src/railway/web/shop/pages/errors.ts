@@ -1,28 +1,18 @@
 /** The pages for a wrong address, a missing sign-in, and a request that failed. */
 
-import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { RailkvError } from '../../../../client/index.js';
 import { describe } from '../../../../env/describe.js';
 import { DEFAULT_BRAND } from '../../../sales/brand.js';
 import { LANGUAGES, LOCALES } from '../../../sales/texts/language.js';
-import { statusOf } from '../../api/reasons.js';
 import type { Gateway } from '../../gateway.js';
 import { logoUrlOf } from '../../http/brand-assets.js';
 import { html } from '../../http/html.js';
 import type { Refusal } from '../../http/request-guard.js';
 import { hidden, message, render } from '../parts/layout.js';
-import { errorText, isRefusal } from '../texts/error-texts.js';
+import { logFault, problemOf } from '../problem.js';
+import { errorText } from '../texts/error-texts.js';
 import { TEXTS_IN } from '../texts/texts.js';
 import { type Html, SignInRequired, type View } from '../view.js';
-
-/**
- * Returns the HTTP status of an error page. An error that the buyer has not caused gets a 5xx status. For example,
- * PERMISSION_DENIED for the gateway's own certificate becomes 503 and not 403.
- */
-export function pageStatusOf(error: RailkvError): ContentfulStatusCode {
-  const status = statusOf(error.reason);
-  return (isRefusal(error) || status === 429 || status >= 500 ? status : 503) as ContentfulStatusCode;
-}
 
 const button = (href: string, text: string, kind = ''): Html =>
   html`<a class="button ${kind}" href="${href}">${text}</a>`;
@@ -34,7 +24,7 @@ export function notFoundPage(view: View): Response | Promise<Response> {
 }
 
 export function errorPage(view: View, thrown: unknown): Response | Promise<Response> {
-  const { texts, context } = view;
+  const { texts } = view;
   if (thrown instanceof SignInRequired) {
     // The visitor gets a link to the sign-in and not a redirect, because the content security policy would block a form
     // submission that is redirected to the identity provider.
@@ -45,23 +35,14 @@ export function errorPage(view: View, thrown: unknown): Response | Promise<Respo
     });
   }
   const error = thrown instanceof RailkvError ? thrown : new RailkvError('INTERNAL', describe(thrown));
-  const status = pageStatusOf(error);
   logFault(view, error);
-  const again =
-    !isRefusal(error) &&
-    context.req.method === 'GET' &&
-    button(view.link(view.here), texts.tryAgain, 'primary');
-  const actions = html`${again}${button(view.link('/'), texts.findTrains)}${button(view.link('/orders'), texts.myOrders)}`;
-  const content = message('alert', texts.failed, errorText(error, view.language), actions);
-  return render(view, { title: texts.failed, content, status });
-}
-
-/** Logs an error for which the buyer sees only a general text, and which will not go away by itself. */
-export function logFault({ shop }: View, error: RailkvError): void {
-  const isTemporary =
-    error.reason === 'NOT_YOUR_TURN' || error.retry === 'later' || error.retry === 'elsewhere';
-  if (isRefusal(error) || isTemporary) return;
-  shop.gateway.log.error({ reason: error.reason, error: error.message }, 'shop request failed');
+  const { cause, next } = problemOf(view, error);
+  const actions = html`${next && button(next.href, next.text, 'primary')}${button(view.link('/'), texts.findTrains)}${button(view.link('/orders'), texts.myOrders)}`;
+  return render(view, {
+    title: texts.failed,
+    content: message('alert', texts.failed, cause, actions),
+    failure: error,
+  });
 }
 
 /** The page for a request that the listener refused before the shop saw it. Its language is unknown, so the page has both. */

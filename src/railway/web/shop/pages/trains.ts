@@ -24,7 +24,13 @@ import { icon } from '../parts/icons.js';
 import { remarks, seasonOf, timeline, timezoneOf } from '../parts/journey.js';
 import { badge, CURRENT, notice, render, steps } from '../parts/layout.js';
 import { type DaySearch, noTrainsCard } from '../parts/no-trains.js';
-import { type ReturnStep, returnFault, returnStep, type TripQuery } from '../parts/return-trip.js';
+import {
+  precedesReturn,
+  type ReturnStep,
+  returnFault,
+  returnStep,
+  type TripQuery,
+} from '../parts/return-trip.js';
 import { openingBadge, roomBadge } from '../parts/sale-opening.js';
 import {
   type SearchErrors,
@@ -215,7 +221,7 @@ const weeks = new LRUCache<string, readonly { readonly date: string; readonly la
 });
 
 /** Renders links to the week of dates around the searched day. A phone shows only the day before and the day after. */
-function days(view: View, query: OfferQuery, today: string): Html {
+function days(view: View, query: TripQuery, today: string): Html {
   const { format, language } = view;
   const key = language + query.date;
   if (!weeks.has(key))
@@ -232,7 +238,7 @@ function days(view: View, query: OfferQuery, today: string): Html {
     const offset = at - 3;
     const kind = Math.abs(offset) > 1 && 'far';
     if (offset === 0) return html`<span ${CURRENT}>${label}</span>`;
-    if (date < today) return html`<span class="${kind}">${label}</span>`;
+    if (date < today || !precedesReturn(query, date)) return html`<span class="${kind}">${label}</span>`;
     return html`<a class="${kind}" href="${trainsLink(view, { ...query, date })}">${label}</a>`;
   });
   return html`<nav class="card days" aria-label="${view.texts.otherDays}">${cells}</nav>`;

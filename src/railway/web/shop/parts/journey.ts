@@ -35,14 +35,35 @@ export const departureDate = (journey: Journey): string => dateIn(timezoneOf(jou
 export const routeOf = (view: View, { from, to }: Journey): string =>
   view.texts.journey(view.nameOf(from), view.nameOf(to));
 
-/** Returns the address of the list of trains that this journey is in. */
-export const trainsLink = (view: View, journey: Journey, more: Record<string, string> = {}): string =>
-  view.link('/trains', {
-    from: journey.from.station,
-    to: journey.to.station,
-    date: departureDate(journey),
-    ...more,
+/** The outward journey, from the start of its first leg to the end of its last. */
+export const spanOf = (legs: readonly Journey[], returnFrom?: number): Journey => ({
+  ...legs[0]!,
+  to: legs.at((returnFrom ?? 0) - 1)!.to,
+});
+
+/**
+ * Returns the address of the search for a whole journey and its party.
+ * @param returnFrom The position of the first leg of the return, if there is one.
+ */
+export function searchLink(
+  view: View,
+  legs: readonly Journey[],
+  passengers: number,
+  returnFrom?: number,
+  time?: string,
+): string {
+  const outward = spanOf(legs, returnFrom);
+  const date = departureDate(outward);
+  const back = returnFrom ? legs[returnFrom] : undefined;
+  return view.link('/trains', {
+    from: outward.from.station,
+    to: outward.to.station,
+    date,
+    ...(back && departureDate(back) >= date && { return: departureDate(back) }),
+    ...(time && { time }),
+    ...(passengers > 1 && { passengers: String(passengers) }),
   });
+}
 
 export function timeline(view: View, journey: Journey): Html {
   const { texts, format, fragments } = view;

@@ -7,7 +7,7 @@ import { DEFAULT_BRAND, linksOf, paletteOf } from '../../../sales/brand.js';
 import { LANGUAGES, LOCALES } from '../../../sales/texts/language.js';
 import { logoUrlOf } from '../../http/brand-assets.js';
 import { bytesOf, html } from '../../http/html.js';
-import { errorText } from '../texts/error-texts.js';
+import { problemOf } from '../problem.js';
 import type { Html, View } from '../view.js';
 import { type IconName, icon } from './icons.js';
 
@@ -22,12 +22,14 @@ export interface Page {
   readonly title: string;
   readonly content: Html;
   readonly needs?: readonly (keyof typeof FILES_FOR | false)[];
+  /** The error that the page explains, which decides its status. */
+  readonly failure?: RailkvError | undefined;
   readonly status?: ContentfulStatusCode;
 }
 
 export async function render(
   view: View,
-  { title, content, needs = [], status = 200 }: Page,
+  { title, content, needs = [], failure, status = failure ? problemOf(view, failure).status : 200 }: Page,
 ): Promise<Response> {
   const { texts, language, fragments } = view;
   const { brand = DEFAULT_BRAND } = view.shop.gateway;
@@ -156,11 +158,13 @@ export const notice = (tone: Tone, content: Html | string): Html =>
 
 export const badge = (tone: Tone, text: string): Html => html`<span class="badge ${tone}">${text}</span>`;
 
-/** Explains an error, with a link to the order that it is about, if there is one. */
+/** Explains an error, with a link to its next step. */
 export function errorNotice(view: View, error: RailkvError, train?: string): Html {
-  const { orderId } = error.metadata;
-  const link = orderId && html` <a href="${view.link(`/orders/${orderId}`)}">${view.texts.viewOrder}</a>`;
-  return notice('bad', html`${train && html`<b>${train}</b><br>`}${errorText(error, view.language)}${link}`);
+  const { cause, next } = problemOf(view, error);
+  return notice(
+    'bad',
+    html`${train && html`<b>${train}</b><br>`}${cause}${next && html` <a href="${next.href}">${next.text}</a>`}`,
+  );
 }
 
 /** A page that consists of one message and the actions that lead on from it. */

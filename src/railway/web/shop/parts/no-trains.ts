@@ -8,6 +8,7 @@ import { html } from '../../http/html.js';
 import type { ItineraryList, ItineraryQuery, OfferList, OfferQuery } from '../../sales/sales.js';
 import { type Html, optional, type View } from '../view.js';
 import { icon } from './icons.js';
+import { precedesReturn, type TripQuery } from './return-trip.js';
 import { trainsLink } from './train-filters.js';
 
 export const HEADINGS = {
@@ -52,7 +53,7 @@ async function explain(
 /** @param hasConnections Shows only the links to direct trains, because the connections answer the search. */
 export async function noTrainsCard(
   view: View,
-  query: OfferQuery,
+  query: TripQuery,
   day: DaySearch,
   hasConnections: boolean,
 ): Promise<Html | false> {
@@ -61,12 +62,12 @@ export async function noTrainsCard(
     ? { ...day.direct.noTrains, heading: '' }
     : await explain(view, day);
   const links: [href: string, text: string][] = [];
-  if (nextDate)
+  if (nextDate && precedesReturn(query, nextDate))
     links.push([
       trainsLink(view, { ...query, date: nextDate }),
       texts.nextDayWithTrains(format.date(nextDate, 'short')),
     ]);
-  if (lastDate)
+  if (lastDate && precedesReturn(query, lastDate))
     links.push([
       trainsLink(view, { ...query, date: lastDate }),
       texts.lastDayOnSale(format.date(lastDate, 'short')),

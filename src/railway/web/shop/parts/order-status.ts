@@ -35,6 +35,12 @@ export const WAIVERS = {
   'just-paid': 'waivedAfterPaying',
 } as const;
 
+export const WARNINGS = {
+  broken: { title: 'titleBroken', detail: 'brokenDetail' },
+  withdrawn: { title: 'titlePartWithdrawn', detail: 'partWithdrawn' },
+  suspended: { title: 'titlePartSuspended', detail: 'partSuspended' },
+} as const;
+
 export const orderLink = (view: View, reference: string): string =>
   view.link(`/orders/${orderIdOf(reference)}`);
 
@@ -58,13 +64,6 @@ export const statusBadge = ({ texts }: View, order: Order): Html =>
 
 export const orderBadge = (view: View, order: Order): Html =>
   order.withdrawn === undefined ? statusBadge(view, order) : badge('bad', view.texts.journeyWithdrawn);
-
-/** The number of passengers who need another train if this one does not run. Those who have left the order earlier do not count. */
-export function strandedCount(order: Order): number {
-  if (order.withdrawn === undefined) return order.tickets.filter(({ state }) => state === order.state).length;
-  const withdrawal = order.changes?.findLast(({ kind }) => kind === 'withdrawn');
-  return withdrawal?.passengers?.length ?? order.tickets.length - countTickets(order, 'changed');
-}
 
 /** A waitlist request ends with the last of its open choices. */
 export function waitEndMs(choices: readonly Order[]): number {
@@ -125,7 +124,8 @@ export function brokenAlert({ texts }: View, { booking }: BuyerOrder): Alert | u
 /** An order does not record whether its whole train was cancelled, or only a stop or a coach, so the train is looked up. */
 export async function alertOf(view: View, placed: BuyerOrder): Promise<Alert | undefined> {
   const disruption = disruptionOf(placed, view.language, view.nowMs);
-  if (disruption === undefined) return undefined;
+  // A request that got seats on another train has lost nothing with its own.
+  if (disruption === undefined || placed.status === 'served') return undefined;
   if (disruption.kind !== 'withdrawn')
     return { ...disruption, tone: disruption.kind === 'suspended' ? 'bad' : 'warn' };
   const isCancelled = await view.shop.sales.catalogue.offer(offerIdOf(placed.order)).then(

@@ -15,6 +15,9 @@ export interface TripQuery extends OfferQuery {
   readonly out?: string;
 }
 
+/** Whether the outward journey may be on this date. */
+export const precedesReturn = (query: TripQuery, date: string): boolean => date <= (query.return ?? date);
+
 export interface ReturnStep {
   readonly notice: Html;
   /** The arrival of the outward journey, before which no return can depart. */

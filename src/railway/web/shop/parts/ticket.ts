@@ -3,7 +3,7 @@
 import { DAY_MS } from '../../../../rules/dates.js';
 import { hasArrived } from '../../../../rules/trains/expected-times.js';
 import { bookingCode } from '../../../sales/booking-code.js';
-import type { OrderView, TicketView } from '../../../sales/order-view.js';
+import { crossesTimeZones, type OrderView, type TicketView } from '../../../sales/order-view.js';
 import { qrCode } from '../../../sales/ticket/qr-code.js';
 import { referenceMarkup } from '../../../sales/ticket/reference-markup.js';
 import { embed, html } from '../../http/html.js';
@@ -11,7 +11,8 @@ import type { Html, View } from '../view.js';
 import { departureDate, timeline } from './journey.js';
 import { badge, mark } from './layout.js';
 
-export function ticketCard(view: View, { order, currency }: OrderView, ticket: TicketView): Html {
+export function ticketCard(view: View, placed: OrderView, ticket: TicketView): Html {
+  const { order, currency } = placed;
   const { texts, format } = view;
   const { fare } = ticket;
   // The code stays for a day, because the train may be later than reported, and the exit may have a gate.
@@ -23,7 +24,7 @@ export function ticketCard(view: View, { order, currency }: OrderView, ticket: T
   return html`<article class="ticket" aria-label="${texts.ticketOf(passenger)}">
 <header class="row spread"><h2>${mark(view)}${texts.eTicket}</h2>${ticket.checked && badge('good', texts.ticketChecked)}<b>${format.date(departureDate(order))}</b></header>
 <div class="ticket-body stack">
-${timeline(view, order)}
+${timeline(view, order)}${crossesTimeZones(placed) && html`<p class="hint">${texts.localTimes}</p>`}
 <dl class="facts place">${fact(texts.coach, ticket.coach)}${fact(texts.seat, ticket.seat)}${fact(texts.seatClass, format.seatClass(order.class))}</dl>
 <dl class="facts">${fact(texts.passenger, passenger)}${fact(texts.fareKind, `${format.fareKind(ticket.kind)}${price}`)}
 ${fact(texts.bookingCode, bookingCode(order.orderId))}</dl>

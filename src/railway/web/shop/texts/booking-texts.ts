@@ -37,6 +37,11 @@ export const BOOKING_TEXTS = {
     'You have already placed this order. To correct it, cancel it first.',
     '该订单已提交。如需修改，请先取消原订单。',
   ),
+  howToCorrect: both(
+    'To correct a passenger, cancel this order, and then press “Order again”. This browser keeps your input.',
+    '如需更正乘车人，请先取消本订单，再点击“重新下单”。本浏览器会保留您填写的内容。',
+  ),
+  orderAgain: both('Order again', '重新下单'),
   cancelBookingDetail: both(
     'You give up everything that this unpaid order holds, and you can cancel only a limited number of orders a day.',
     '该未支付订单的所有座位或候补排位将一并取消，且每天可取消的次数有限。',
@@ -83,6 +88,11 @@ export const BOOKING_TEXTS = {
   keepsOtherTrains: both('You keep your tickets for the other trains.', '其他各程车票不受影响。'),
   refundPart: both('Choose other trains or passengers', '重新选择车次或乘车人'),
   chooseRefundTrains: both('On which trains?', '请选择要退票的车次'),
+  chooseOneTrain: both('Choose at least one train.', '请至少选择一个车次。'),
+  notOnTheseTrains: both(
+    'The chosen passengers have no valid tickets for the chosen trains.',
+    '所选乘车人没有所选车次的有效车票。',
+  ),
   refundedSoFar: both(
     (trains: string) => `Your tickets for ${trains} are refunded. Please confirm the rest again.`,
     (trains) => `${trains} 的车票已退，其余车票请重新确认。`,
@@ -114,6 +124,33 @@ export const BOOKING_TEXTS = {
   oldFares: both('Current tickets', '原票票款'),
   newFares: both('New tickets', '新票票款'),
   changeFee: both('Fee', '手续费'),
+  feeForChange: both(
+    (percent: number) => `Change fee (${percent}% of the current tickets)`,
+    (percent) => `改签费（原票票款的 ${percent}%）`,
+  ),
+  feeOnDifference: both(
+    (percent: number) => `Refund fee (${percent}% of the difference that is returned)`,
+    (percent) => `退票费（应退差额的 ${percent}%）`,
+  ),
+  refundStillFree: both(
+    (when: string) =>
+      `You have only just paid, so you can instead refund these tickets without a fee until ${when}, and buy new ones.`,
+    (when) => `您刚完成支付，也可以在 ${when} 前免费退票，再购买新车票。`,
+  ),
+  changeSeparately: both(
+    (names: string) => `${names} can change without a fee, but the others cannot. Please make two changes.`,
+    (names) => `${names} 可免费改签，其他乘车人须支付手续费。请分两次办理改签。`,
+  ),
+  changeOnly: both(
+    (names: string) => `Begin with ${names}`,
+    (names) => `先为 ${names} 改签`,
+  ),
+  unpaidChange: both(
+    (train: string) =>
+      `Your change to ${train} is not paid yet. Until you pay, the current tickets stay valid.`,
+    (train) => `改签至 ${train} 的订单尚未支付。支付前原票仍然有效。`,
+  ),
+  showUnpaidChange: both('Pay or cancel the change', '支付或取消改签'),
   changeCost: both('Cost of the change', '改签实际费用'),
   paysInFull: both(
     (refund: string) =>
@@ -145,10 +182,6 @@ export const BOOKING_TEXTS = {
   backToOrder: both('Back to the order', '返回订单'),
   stateChanged: both('Changed', '已改签'),
   titleChanged: both('These tickets were changed', '车票已改签'),
-  changedCount: both(
-    (count: number) => `${count} changed`,
-    (count) => `已改签 ${count} 张`,
-  ),
   changedFor: both(
     (names: string) => `New tickets replace those of ${names}.`,
     (names) => `${names} 的车票已改签。`,
@@ -157,6 +190,7 @@ export const BOOKING_TEXTS = {
   replacesOld: both('These tickets replace your earlier ones.', '这是改签后的车票。'),
   changeNotMade: both('This change was not completed.', '本次改签未完成。'),
   showOldOrder: both('Show the earlier order', '查看原订单'),
+  amountReused: both('Paid with the earlier fares', '以原票款抵扣'),
   amountMoved: both('Used for the new tickets', '已抵新票票款'),
 
   // The waitlist
@@ -175,6 +209,7 @@ export const BOOKING_TEXTS = {
   noMoreChoices: both('No other train has a waitlist on this day.', '当日没有其他可候补的车次。'),
   waitUntil: both('Wait until', '候补截止时间'),
   prepayment: both('Prepayment', '预付款'),
+  prepaymentRefund: both('Rest of the prepayment: ', '预付款差额：'),
   prepayHint: both(
     'You prepay the most expensive choice, and get any difference back.',
     '按所选车次的最高票价预付，出票后退还差额。',

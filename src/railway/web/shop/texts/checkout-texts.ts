@@ -103,9 +103,13 @@ export const CHECKOUT_TEXTS = {
   ),
 
   // Correcting and cancelling a reservation
-  typedDocument: both(
-    (number: string, length: number) => `Please check: ${number} (${length}\u00a0characters)`,
-    (number, length) => `请核对证件号码：${number}（${length} 位）`,
+  pleaseCheck: both(
+    (length: number) => `Please check these ${length} characters:`,
+    (length) => `请核对证件号码（${length} 位）：`,
+  ),
+  paidEarlier: both(
+    'Your earlier order for this journey is already paid. This form does not change it, but begins a new purchase.',
+    '您此前的该行程订单已支付。本表单不会修改该订单，而是重新购票。',
   ),
   changePassengers: both('Change passengers or seats', '修改乘车人或座位'),
   reservationKept: both(
@@ -168,7 +172,7 @@ export const CHECKOUT_TEXTS = {
   noRefund: both('No refund', '不可退票'),
   freeAfterPaying: both(
     (within: string, until: string, perDay: number) =>
-      `There is no fee within ${within} of paying, until ${until}, ${perDay === 1 ? 'once' : `${perDay} times`} a day.`,
+      `A refund has no fee within ${within} of paying, until ${until}, ${perDay === 1 ? 'once' : `${perDay} times`} a day.`,
     (within, until, perDay) => `支付后${within}内且在 ${until} 前退票免收退票费，每天限 ${perDay} 次。`,
   ),
   freeIfLate: both(
@@ -178,6 +182,14 @@ export const CHECKOUT_TEXTS = {
   fullIfCancelled: both(
     'If the railway cancels the train, you get the whole fare back.',
     '列车停运时，票款将全额退还。',
+  ),
+  changeFeeIs: both(
+    (percent: number) => `A change to another train or class costs ${percent}% of the fare.`,
+    (percent) => `改签收取票价 ${percent}% 的改签费。`,
+  ),
+  cheaperChange: both(
+    'In a change to a cheaper ticket, the refund fee applies to the difference, even just after paying.',
+    '改签为更低票价的车票时，差额按上表收取退票费，支付后不久改签也不例外。',
   ),
   reducedFares: both('Reduced fares', '优惠票说明'),
   proveFare: both(

@@ -4,12 +4,12 @@
  */
 
 import type { RailkvError, Reason } from '../../../../client/index.js';
-import { isServiceOutage } from '../../../../client/orders/service-calls.js';
 import { WAIT_CLOSES_BEFORE_MS } from '../../../../rules/orders/order-links.js';
 import { isolate } from '../../../../text/isolate.js';
 import { WAITING_REQUESTS_MAX } from '../../../sales/rules/booking-limits.js';
 import { FORMAT_IN, type Format } from '../../../sales/texts/format.js';
 import { both, type Language, type Translated } from '../../../sales/texts/language.js';
+import { type Outage, outageOf } from '../../http/outages.js';
 
 type ErrorText = Translated<string | ((metadata: RailkvError['metadata'], format: Format) => string)>;
 
@@ -24,15 +24,39 @@ const SUBMIT_AGAIN = both(
   '订单未提交成功，请重新提交。',
 );
 
-/** The next step after PASSENGER_HOLDS_TRAIN, by the status of the buyer's own order that has the seat. */
-const OWN_SEAT: Partial<Record<string, Translated<string>>> = {
+/** The end of the text for PASSENGER_HOLDS_TRAIN, by the status of the buyer's own order that has the passenger. */
+const OWN_ORDER: Partial<Record<string, Translated<string>>> = {
   held: both(
-    ' The seat is in your unpaid order. Pay for that order, or cancel it to choose another class or journey.',
-    '该座位在您未支付的订单中。请支付该订单，或取消后重新选择席别或行程。',
+    'already has a seat on this train. The seat is in your unpaid order. Pay for that order, or cancel it to choose another class or journey.',
+    '已有本车次的车票。该座位在您未支付的订单中。请支付该订单，或取消后重新选择席别或行程。',
   ),
   sold: both(
-    ' You have bought that ticket. Change it to choose another class or journey.',
-    '您已购买该车票，如需更换席别或行程，请办理改签。',
+    'already has a seat on this train. You have bought that ticket. Change it to choose another class or journey.',
+    '已有本车次的车票。您已购买该车票，如需更换席别或行程，请办理改签。',
+  ),
+  waiting: both(
+    'is already on the waitlist of this train. Leave that waitlist first to choose another class or journey.',
+    '已在候补本车次。如需更换席别或行程，请先取消原候补。',
+  ),
+};
+const OTHER_ORDER = both(
+  'already has a seat on this train, or is on its waitlist.',
+  '已有本车次的车票或候补订单。',
+);
+
+/** The texts for NOT_A_HOLD, by what the buyer wanted to do. */
+const TOO_LATE: Partial<Record<string, Translated<string>>> = {
+  correct: both(
+    'This order is already paid, and was not changed. If a passenger is wrong, refund that ticket and buy a new one.',
+    '该订单已支付，未作修改。如乘车人有误，请退票后重新购买。',
+  ),
+  cancel: both(
+    'This order was paid in the meantime, so it was not cancelled. To return its tickets, refund them.',
+    '该订单已完成支付，因此未取消。如不需要车票，请办理退票。',
+  ),
+  leave: both(
+    'You got seats before you left the waitlist, so nothing was cancelled. To return the tickets, refund them.',
+    '取消前候补已兑现，因此未取消。如不需要车票，请办理退票。',
   ),
 };
 
@@ -142,9 +166,9 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
   ),
   PASSENGER_HOLDS_TRAIN: detailed(
     ({ passenger = '', status = '' }, format) =>
-      `Passenger ${format.passenger(passenger)} already has a seat on this train.${OWN_SEAT[status]?.en ?? ''}`,
+      `Passenger ${format.passenger(passenger)} ${(OWN_ORDER[status] ?? OTHER_ORDER).en}`,
     ({ passenger = '', status = '' }, format) =>
-      `乘车人 ${format.passenger(passenger)} 已有本车次的车票。${OWN_SEAT[status]?.zh ?? ''}`,
+      `乘车人 ${format.passenger(passenger)} ${(OWN_ORDER[status] ?? OTHER_ORDER).zh}`,
   ),
   PRICE_CHANGED: detailed(
     ({ price = 0, back, toPay, currency = '' }, format) =>
@@ -213,7 +237,10 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
     '没有找到该订单。如已付款，请联系车站工作人员查询退款。',
   ),
   HOLD_EXPIRED: both('The time to pay has run out. Please order again.', '已超过支付时间，请重新购票。'),
-  NOT_A_HOLD: both('This order is already paid.', '该订单已支付。'),
+  NOT_A_HOLD: detailed(
+    ({ action = '' }) => TOO_LATE[action]?.en ?? 'This order is already paid.',
+    ({ action = '' }) => TOO_LATE[action]?.zh ?? '该订单已支付。',
+  ),
   NO_PRICE: both('There is nothing to pay for this order.', '该订单无需支付。'),
   ALREADY_CANCELLED: both('This order is already cancelled.', '该订单已取消。'),
   NOT_SOLD: both('This order was not paid, so there is nothing to refund.', '该订单未支付，无需退票。'),
@@ -231,18 +258,24 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
   ),
 };
 
-const TOO_FAST = both(
-  'That was too many requests at once. Please wait a few seconds.',
-  '操作过于频繁，请几秒后重试。',
-);
-const BUSY = both(
-  'We are very busy at the moment. Please try again in a few seconds.',
-  '系统繁忙，请几秒后重试。',
-);
-const OUTAGE = both(
-  'Our order system is not available at the moment. Please try again in a few minutes.',
-  '订单系统暂时不可用，请几分钟后重试。',
-);
+const OUTAGES: Record<Outage, Translated<string>> = {
+  rate: both(
+    'That was too many requests at once. Please wait a few seconds.',
+    '操作过于频繁，请几秒后重试。',
+  ),
+  busy: both(
+    'We are very busy at the moment. Please try again in a few seconds.',
+    '系统繁忙，请几秒后重试。',
+  ),
+  service: both(
+    'Our order system is not available at the moment. Please try again in a few minutes.',
+    '订单系统暂时不可用，请几分钟后重试。',
+  ),
+  cluster: both(
+    'Our ticket system is not available at the moment. Please try again in a few minutes.',
+    '售票系统暂时不可用，请几分钟后重试。',
+  ),
+};
 const UNCERTAIN = both(
   'We could not confirm the result. Please check your order before you try again.',
   '暂时无法确认操作结果，请先查看订单再重试。',
@@ -255,15 +288,10 @@ const GENERAL = both(
 /** True if the request was refused for a reason that concerns the buyer, and so has certainly changed nothing. */
 export const isRefusal = ({ reason }: RailkvError): boolean => REFUSALS[reason] !== undefined;
 
-/** True if the request may have had an effect although it failed. */
-export const isUncertain = ({ reason, retry }: RailkvError): boolean =>
-  retry === 'same-id' || reason === 'DEADLINE_EXCEEDED';
-
 function textOf(error: RailkvError): ErrorText {
-  if (error.reason === 'RATE_LIMITED') return TOO_FAST;
   if (error.reason === 'UNKNOWN') return UNCERTAIN;
-  if (isServiceOutage(error)) return OUTAGE;
-  return REFUSALS[error.reason] ?? (error.retry === 'later' || error.retry === 'elsewhere' ? BUSY : GENERAL);
+  const outage = outageOf(error);
+  return outage ? OUTAGES[outage] : (REFUSALS[error.reason] ?? GENERAL);
 }
 
 export function errorText(error: RailkvError, language: Language): string {

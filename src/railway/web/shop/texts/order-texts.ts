@@ -32,6 +32,21 @@ export const ORDER_TEXTS = {
   download: both('Download', '下载车票'),
   addToCalendar: both('Add to calendar', '添加到日历'),
   downloadHint: both('The downloaded ticket opens without a connection.', '下载的车票无需联网即可打开。'),
+  sumsOfBooking: both(
+    'These amounts are for the whole booking, and are the same on the page of each of its trains.',
+    '以上为整个预订的金额，各车次的订单页面显示相同。',
+  ),
+  wholeBooking: both('The whole booking: ', '整个预订：'),
+  secondPaymentRefund: both(
+    'You paid twice for this order. Second payment: ',
+    '本订单被重复支付。重复的款项：',
+  ),
+  correctedRefund: both('Payment for the reservation before your correction: ', '修改前订单的付款：'),
+  correctedPayment: both(
+    'You had begun to pay before you changed your reservation. That payment does not pay for this order. If it arrives, it is returned in full.',
+    '您在修改订单前已发起支付。该款项不能用于本订单，如到账将全额退还。',
+  ),
+  amountSurplus: both('Payments that bought no ticket', '未用于购票的付款'),
   amountPaid: both('Paid', '已支付'),
   amountRefunded: both('Refunded', '退款'),
   amountPending: both('Refund on its way', '退款处理中'),
@@ -102,8 +117,8 @@ export const ORDER_TEXTS = {
   unreadSeats: both('We could not load the seat map.', '暂时无法加载座位图。'),
   unreadOrder: both('We could not load your earlier order.', '暂时无法加载您的原订单。'),
   unreadChanges: both(
-    'We could not check whether these tickets have an unpaid change, which a refund would cancel.',
-    '暂时无法查询这些车票是否有未支付的改签订单。如有，退票时将一并取消。',
+    'We could not check whether this order has an unpaid change or an earlier payment.',
+    '暂时无法查询本订单是否有未支付的改签或此前的付款。',
   ),
   unreadChangeFees: both(
     'We could not load the fee for an earlier change. Any such fee is refunded on top of the amount below.',
