@@ -47,6 +47,13 @@ const CHECKS: Partial<Record<BreakId, Check>> = {
       return undefined;
     return `it has fares, but none for ${plural(free.length, 'line')}, such as ${free[0].line}`;
   },
+  chargebacks: ({ path }) => {
+    const services = field(path && readYamlFile(path, { merge: true }), 'services');
+    const isConcerned =
+      field(field(services, 'payments'), 'stripe') !== undefined &&
+      field(services, 'chargebacks') === undefined;
+    return isConcerned ? `${path} has Stripe, and no services.chargebacks` : undefined;
+  },
   'default-notify': ({ view: { cluster, services }, path, isOpenChosen }) => {
     if (cluster.sales !== 'open' || isOpenChosen || isMissing(services, 'notifications')) return undefined;
     const stated = field(field(path && readYamlFile(path, { merge: true }), 'cluster'), 'sales');

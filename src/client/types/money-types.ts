@@ -76,7 +76,7 @@ export interface OrderChange {
   readonly amount?: number;
   /** The ids of the affected passengers. Absent if the change affects all of them. */
   readonly passengers?: readonly string[];
-  /** For `withdrawn`, `retimed` and `reseated`, the reason of the amendment that caused the change. */
+  /** For `withdrawn`, `retimed` and `reseated`, the reason of the amendment that caused the change. For `refunded`, it is `chargeback` if one has ended the tickets. */
   readonly reason?: string;
   /** For `delayed` and `delay reduced`, the journey's delay at that time, in seconds. It is recorded from cluster level 33. */
   readonly delayS?: number;

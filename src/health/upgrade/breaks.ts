@@ -192,6 +192,12 @@ export const BREAKS = {
     gain: 'No value is dropped without notice.',
     step: "Pass each option once. To give a script a default that a caller can override, use the option's environment variable.",
   },
+  chargebacks: {
+    title:
+      'A chargeback that has withdrawn the whole payment ends its unused tickets, because the default of `services.chargebacks` is `end-tickets`.',
+    gain: 'No passenger travels on money that the bank has taken back. The buyer is notified, and a dispute that you win later is reported as a difference.',
+    step: 'Before you upgrade the services, close the open chargebacks whose tickets should stay, or set `services.chargebacks: keep-tickets`. Add `charge.dispute.closed` to the events of your webhook at Stripe, and `charged-back.txt` to your own templates.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -20,6 +20,9 @@ export const CHANGE_FEE = 'change-fee';
 export const returnsChangeFee = (waiver: string | null | undefined): boolean =>
   ['withdrawn', 'suspended', 'delayed', 'retimed', 'connection', 'staff'].includes(waiver ?? '');
 
+/** The `waiver` of a Refund command that ends tickets after a chargeback, and the `reason` of the change that records it. */
+export const CHARGEBACK_REASON = 'chargeback';
+
 interface LinkAmounts {
   readonly role: string;
   readonly share: number;

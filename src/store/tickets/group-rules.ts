@@ -90,6 +90,8 @@ const MARKER_OF = {
   announcesShorterDelays: ROW_LEVEL_33,
   /** A report of delays is refused if its expected times run backwards. */
   refusesBackwardTimes: ROW_LEVEL_33,
+  /** An order's history shows that a chargeback has ended its tickets. */
+  recordsChargebacks: ROW_LEVEL_33,
   /** An order's history has the length of each delay that it announces. */
   recordsDelayLengths: ROW_LEVEL_33,
   /** GetOutcome finds a transaction by any of its keys. */

@@ -65,7 +65,12 @@ export const eventSchema = z
           "the amount paid or refunded, in the currency's smallest unit; absent if no money is involved",
         ),
       currency: z.string().optional().describe('the ISO 4217 currency of the amount, such as CNY'),
-      reason: z.string().optional().describe('why the railway changed or cancelled the train'),
+      reason: z
+        .string()
+        .optional()
+        .describe(
+          'why the railway changed or cancelled the train, or chargeback if one has ended the tickets',
+        ),
       delay: z
         .object({ departureS: z.number(), arrivalS: z.number(), reason: z.string().optional() })
         .optional()

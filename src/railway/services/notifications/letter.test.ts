@@ -136,6 +136,16 @@ describe('message templates', () => {
     ]);
   });
 
+  it('name a chargeback as the cause of tickets that it has ended', () => {
+    const changes = [{ kind: 'refunded', atMs: 0, reason: 'chargeback' }];
+    const [message] = messagesOf(orderOf('o1', changes), 'alice');
+    expect(templates.render(message!, 'en').text).toContain('Your bank has taken the payment');
+    expect(eventOf(message!, 'c')).toMatchObject({
+      type: 'railkv.order.refunded',
+      data: { reason: 'chargeback' },
+    });
+  });
+
   it('do not report a failed refund that has been sent since', () => {
     const subjectIf = (state: 'failed' | 'back', ...kinds: string[]) => {
       const debts = [{ number: 1, payment: 'p1', amount: 500, state }];

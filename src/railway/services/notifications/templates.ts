@@ -3,6 +3,7 @@
  * railway can replace. The first line is the subject. Fields such as `{train}` are filled in.
  */
 
+import { CHARGEBACK_REASON } from '../../../rules/orders/order-links.js';
 import { escapeControls } from '../../../text/escape.js';
 import { FileError } from '../../../text/file-error.js';
 import { escapeAndIsolate } from '../../../text/isolate.js';
@@ -25,14 +26,23 @@ export interface RenderedMessage {
   readonly text: string;
 }
 
-const templateName = (language: Language, kind: AnyMessage['kind'] | 'choice withdrawn'): string =>
+/** The templates that replace that of a message's kind in a special case. */
+const VARIANTS = ['choice withdrawn', 'charged back'] as const;
+type TemplateKind = AnyMessage['kind'] | (typeof VARIANTS)[number];
+
+function templateKindOf(message: AnyMessage): TemplateKind {
+  if (message.kind === 'withdrawn' && message.remainingChoices) return 'choice withdrawn';
+  return message.kind === 'refunded' && message.change.reason === CHARGEBACK_REASON
+    ? 'charged back'
+    : message.kind;
+}
+
+const templateName = (language: Language, kind: TemplateKind): string =>
   `${language}/${kind.replaceAll(' ', '-')}.txt`;
 
 /** The language and message kind of every template, such as `en/sold.txt`. */
 export const TEMPLATE_NAMES: readonly string[] = LANGUAGES.flatMap((language) =>
-  [...MESSAGE_KINDS, 'lost' as const, 'choice withdrawn' as const].map((kind) =>
-    templateName(language, kind),
-  ),
+  [...MESSAGE_KINDS, 'lost' as const, ...VARIANTS].map((kind) => templateName(language, kind)),
 );
 
 /** These fields are not isolated, because readers copy them and templates put them into links. */
@@ -62,7 +72,7 @@ export class Templates {
     const message = original.kind === 'lost' ? original : upToDate(original);
     const textOf = (field: FieldName): string =>
       message.kind === 'lost' ? (lossFields(message)[field] ?? '') : FIELDS[field](message, language);
-    const kind = message.kind === 'withdrawn' && message.remainingChoices ? 'choice withdrawn' : message.kind;
+    const kind = templateKindOf(message);
     const lines = (this.#lines.get(templateName(language, kind)) ?? []).flatMap((parts, at) => {
       const texts = parts.map((part) => {
         if (typeof part === 'string') return part;

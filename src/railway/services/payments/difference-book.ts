@@ -36,10 +36,13 @@ export class DifferenceBook {
    */
   readonly open: StoredRecords<OpenDifference>;
   readonly closed: StoredRecords<ClosedDifference>;
+  /** When a chargeback ended tickets of the payment. The order cannot show that, because it may be archived before the bank decides. */
+  readonly chargedBack: StoredRecords<number>;
 
   constructor(kv: RecordStore) {
     this.open = new StoredRecords(kv, `${PREFIX}open/`, openSchema);
     this.closed = new StoredRecords(kv, `${PREFIX}closed/`, closedSchema);
+    this.chargedBack = new StoredRecords(kv, `${PREFIX}charged-back/`, z.number());
   }
 
   /** Opens a difference under a key of its own. @returns false if an operator has closed it */

@@ -49,7 +49,7 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     private readonly takeover: Takeover,
     private readonly shares: readonly ReconciliationShares[],
     private readonly env: Pick<Env, 'clock' | 'log'>,
-    private readonly chargebacks: ChargebackRule = 'keep-tickets',
+    private readonly chargebacks: ChargebackRule = 'end-tickets',
   ) {
     const pauseMs = (): number => (this.#seen.restore === undefined ? PERIOD_MS : RESTORE_PERIOD_MS);
     // A linearizable poll would keep the group of the plain keys from quiescing.
@@ -103,7 +103,7 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     if (chargebacks > 0)
       faults.push({
         kind: 'chargeback',
-        cause: `payers have disputed ${count(chargebacks)} with their banks, and the unused tickets ${this.chargebacks === 'end-tickets' ? 'have ended, unless only a part of the amount was taken back' : 'stay valid (services.chargebacks: end-tickets would end them)'}`,
+        cause: `payers have disputed ${count(chargebacks)} with their banks, and the unused tickets ${this.chargebacks === 'end-tickets' ? 'have ended where the whole amount was taken back' : 'stay valid, because services.chargebacks is keep-tickets'}`,
         next: 'list them: railkv payments differences; respond at the provider, and then: railkv payments close PAYMENT --note TEXT',
       });
     return [...faults, ...reconciliations.flatMap((each) => stalled(each, this.env.clock.wallMs()))];

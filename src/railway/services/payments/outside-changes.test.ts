@@ -102,8 +102,8 @@ describe('a chargeback', () => {
   });
 
   it.each([
-    [undefined, 'sold'],
-    ['end-tickets', 'refunded'],
+    ['keep-tickets', 'sold'],
+    [undefined, 'refunded'],
   ] as const)('under the rule %s leaves the order %s, and refunds nothing', async (rule, state) => {
     shop.restart(rule);
     const payment = await shop.pay(order);
@@ -115,9 +115,21 @@ describe('a chargeback', () => {
     ]);
   });
 
-  it('that was won does not keep the order from being refunded', async () => {
+  it('that is won after it has ended tickets is a difference, although an operator had closed it', async () => {
     const payment = await shop.pay(order);
     shop.report({ isDisputed: true });
+    await shop.reconcile();
+    await shop.service.closeDifference(OPERATOR, { payment, note: 'responded' });
+    shop.report({ keepsTickets: true, isDisputeWon: true });
+    expect(await shop.reconcile()).toMatchObject([{ what: expect.stringContaining('has won the dispute') }]);
+    expect(await shop.faults()).toEqual(['payments-differ']);
+    await shop.service.closeDifference(OPERATOR, { payment, note: 'paid by transfer' });
+    expect([await shop.reconcile(), await shop.faults()]).toEqual([[], []]);
+  });
+
+  it('that was won does not keep the order from being refunded', async () => {
+    const payment = await shop.pay(order);
+    shop.report({ isDisputed: true, keepsTickets: true, isDisputeWon: true });
     await shop.reconcile();
     await shop.service.closeDifference(OPERATOR, { payment, note: 'dispute won' });
     await shop.refund(order, 300);

@@ -161,6 +161,8 @@ export interface ProviderPayment {
   readonly isDisputed?: boolean;
   /** True if a dispute must not end the tickets, because the bank is not known to have taken the whole amount back. */
   readonly keepsTickets?: boolean;
+  /** True if the railway has won the dispute, and so has the money again. */
+  readonly isDisputeWon?: boolean;
 }
 
 export interface ProviderRefund {

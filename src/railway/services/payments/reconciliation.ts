@@ -8,7 +8,7 @@ import { describe } from '../../../env/describe.js';
 import type { LinkedOrders } from '../../sales/booking/money.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { archivedDifferences, SecondCharges, settlingRefunds } from './archived-payments.js';
-import { type ChargebackRule, endDisputedTickets } from './chargebacks.js';
+import { type ChargebackRule, endDisputedTickets, withWonDispute } from './chargebacks.js';
 import { AGREES, type Comparison, type Difference, type Finding, type Pass } from './comparison.js';
 import {
   amountIn,
@@ -135,11 +135,12 @@ export class Reconciliation {
   async #compareAndStore(payment: ProviderPayment, pass: Pass): Promise<readonly Finding[]> {
     const { book, clock } = this.parts;
     const { id, order } = payment;
-    const { findings, open } = await this.#compare(payment, pass).catch(async (error: unknown) => {
+    const compared = await this.#compare(payment, pass).catch(async (error: unknown) => {
       if (isRetired(error)) return await this.#archived(payment, pass);
       if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) throw error;
       return await this.#unlessClosed(payment, [notCompared(error)]);
     });
+    const { findings, open } = await withWonDispute(book, payment, compared);
     if (pass.repairScope === 'nothing') return findings;
     if (pass.open.has(uncomparedKey(id))) await book.open.delete(uncomparedKey(id));
     const known = pass.open.get(id);
@@ -174,9 +175,15 @@ export class Reconciliation {
     // The first command on a run deletes its orders that ended long ago, so the update itself may have deleted this one.
     if (updated === undefined) return await this.#lost.compare(listed, pass);
     const { findings, open } = await this.#compareArchive(updated, payment, pass);
-    const endsTickets = this.parts.chargebacks === 'end-tickets' && !payment.keepsTickets;
+    const endsTickets = this.parts.chargebacks !== 'keep-tickets' && !payment.keepsTickets;
     if (!isDry && endsTickets && open?.what.includes(CHARGEBACK))
-      await endDisputedTickets(payments.store, updated, payment.id, this.parts.clock.wallMs());
+      await endDisputedTickets(
+        payments.store,
+        this.parts.book,
+        updated,
+        payment.id,
+        this.parts.clock.wallMs(),
+      );
     return { findings: [...updates, ...findings], ...(open && { open }) };
   }
 

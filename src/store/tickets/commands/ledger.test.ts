@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
-import { LIFE_CYCLE_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { ENTRY_FORMAT_MAX, LEVEL_32_ENTRY_FORMAT, LIFE_CYCLE_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { runBucket } from '../buckets.js';
 import { FAILURE_LENGTH_MAX } from '../limits.js';
 import { countOf } from '../orders/outbox.js';
@@ -19,6 +19,18 @@ describe('an order with a price', () => {
     expect(sale.pay(T0)).toBe('sold paid');
     expect(sale.order?.money).toMatchObject({ paid: FARE, kept: 0, payment: 'p1' });
     expect(sale.changes).toEqual(['held', 'payment opened', 'sold']);
+  });
+
+  it.each([
+    [ENTRY_FORMAT_MAX, 'chargeback'],
+    [LEVEL_32_ENTRY_FORMAT, ''],
+  ])('records a chargeback in format %i with the reason %j', (format, reason) => {
+    const sale = new Sale([FARE], format);
+    sale.pay(T0);
+    const command = follow('refund', 'o');
+    sale.send(T0, { ...command, refund: { ...command.refund, owed: 0, waiver: 'chargeback' } });
+    sale.replica.restart();
+    expect(sale.order?.changes?.at(-1)).toMatchObject({ kind: 'refunded', reason });
   });
 
   it('has only one payment, and an attempt to open a second returns the first', () => {

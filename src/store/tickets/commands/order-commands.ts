@@ -4,7 +4,7 @@ import { fail } from '../../../env/invariant.js';
 import { commandOrderId } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
 import { externalOf } from '../../../rules/orders/external-sale.js';
-import { payerLink, usesLinks } from '../../../rules/orders/order-links.js';
+import { CHARGEBACK_REASON, payerLink, usesLinks } from '../../../rules/orders/order-links.js';
 import { hasDeparted } from '../../../rules/trains/expected-times.js';
 import { requestRow } from '../buckets.js';
 import { PAID, sumOf } from '../orders/money.js';
@@ -125,10 +125,13 @@ function refundOrder(at: ApplyingCommand, run: Run, record: OrderRecord, command
     (command.evenIfChecked ? undefined : (refuseChecked(order, tickets) ?? refuseDeparted(at, run, order))) ??
     oweFor(at, order, tickets, command);
   if (refused !== undefined) return refused;
+  const isChargeback =
+    at.state.rules.recordsChargebacks && command.owed === 0 && command.waiver === CHARGEBACK_REASON;
   applyStep(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
     tickets,
     amount: command.owed ?? 0,
     ...(command.staffNote && { facts: { staffNote: command.staffNote } }),
+    ...(isChargeback && { facts: { reason: CHARGEBACK_REASON } }),
   });
   if (!at.state.rules.listsRefundedTickets) return show(run, record);
   return { order: run.describe(record), refundedTickets: tickets, refundedAmount: command.owed ?? 0 };

@@ -48,6 +48,8 @@ export const changeKind = (number: number): ChangeKind | undefined => BY_NUMBER.
 
 /** The facts that only one kind of change has. */
 export interface ChangeFacts {
+  /** Why staff undid a check, or `chargeback` for tickets that one has ended. */
+  readonly reason?: string;
   /** The delay that a change announces. */
   readonly delayS?: number;
   /** Who has waived the fee of a refund, and why. It is not for the buyer, so `describeHistory` omits it. */
@@ -63,8 +65,6 @@ export interface Change extends ChangeFacts {
   readonly tickets: readonly number[];
   /** The version of the amendment that caused the change, or 0. */
   readonly planVersion: number;
-  /** Why staff undid a check. */
-  readonly reason?: string;
 }
 
 export interface OrderHistory {

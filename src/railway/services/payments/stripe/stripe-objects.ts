@@ -59,6 +59,10 @@ export function paymentOf(
   const intent = session.payment_intent as Stripe.PaymentIntent | null;
   const charge = chargeOf(session);
   const state = stateOf(session, intent);
+  const refunded = refunds.reduce(
+    (sum, { status, amount }) => sum + (status === 'succeeded' ? amount : 0),
+    0,
+  );
   return {
     id: `${PREFIX}${session.id}`,
     order,
@@ -71,23 +75,50 @@ export function paymentOf(
     }),
     url: session.url ?? '',
     refunds: refunds.map(refundOf),
-    ...disputeOf(disputes, session.amount_total ?? 0),
+    ...disputeOf(disputes, (session.amount_total ?? 0) - refunded),
   };
 }
 
 export const chargeOf = ({ payment_intent }: Stripe.Checkout.Session): Stripe.Charge | null | undefined =>
   (payment_intent as Stripe.PaymentIntent | null)?.latest_charge as Stripe.Charge | null | undefined;
 
-/** An inquiry is no chargeback: its status begins with `warning_`, and no money has moved. */
+/** The statuses in which withdrawn money stays withdrawn. A status that Stripe adds later keeps the tickets. */
+const NOT_WON: readonly string[] = [
+  'needs_response',
+  'under_review',
+  'appeal_needs_response',
+  'appeal_under_review',
+  'lost',
+  'prevented',
+];
+/** A dispute of the whole payment can have a slightly lower amount, because the payer's bank converts it at another exchange rate. */
+const WHOLE_SHARE = 0.95;
+
+/** Only the balance transactions show that money has moved. They are in the account's currency, so their amounts say nothing else. */
+const isWithdrawn = ({ balance_transactions }: Stripe.Dispute): boolean =>
+  balance_transactions.reduce((sum, { amount }) => sum + amount, 0) < 0;
+
+/**
+ * An inquiry, whose status begins with `warning_`, is no chargeback, and neither is a dispute that Stripe has blocked.
+ * @param balance The part of the payment that has not been refunded, in Stripe's unit.
+ */
 function disputeOf(
   disputes: readonly Stripe.Dispute[] | undefined,
-  paid: number,
-): Pick<ProviderPayment, 'isDisputed' | 'keepsTickets'> {
+  balance: number,
+): Pick<ProviderPayment, 'isDisputed' | 'keepsTickets' | 'isDisputeWon'> {
   if (disputes === undefined) return { isDisputed: true, keepsTickets: true };
-  const chargebacks = disputes.filter(({ status }) => !status.startsWith('warning_'));
+  const chargebacks = disputes.filter(
+    (each) => !each.status.startsWith('warning_') && (each.status !== 'prevented' || isWithdrawn(each)),
+  );
   if (chargebacks.length === 0) return {};
-  const withdrawn = chargebacks.reduce((sum, { status, amount }) => sum + (status === 'won' ? 0 : amount), 0);
-  return { isDisputed: true, ...(withdrawn < paid && { keepsTickets: true }) };
+  const withdrawn = chargebacks
+    .filter((each) => NOT_WON.includes(each.status) && isWithdrawn(each))
+    .reduce((sum, { amount }) => sum + amount, 0);
+  return {
+    isDisputed: true,
+    ...((withdrawn === 0 || withdrawn < WHOLE_SHARE * balance) && { keepsTickets: true }),
+    ...(chargebacks.every(({ status }) => status === 'won') && { isDisputeWon: true }),
+  };
 }
 
 /** A session with a delayed payment method is complete but unpaid both while the bank decides and after the payment has failed. */

@@ -196,12 +196,28 @@ describe("Stripe's events", () => {
   it.each([
     ['a part of the amount', 'needs_response', 1, []],
     ['a dispute that the railway has won', 'won', undefined, []],
+    ['a status that Stripe has added since', 'escalated', undefined, []],
     ['a dispute that the key may not read', 'needs_response', undefined, [undefined, undefined, 403]],
   ] as const)('keep the tickets after %s', async (_, status, amount, faults) => {
     const { id } = await sold();
     rig.fake.dispute(id, status, amount);
     rig.fake.faults.push(...faults);
     expect(await rig.provider.get(id)).toMatchObject({ isDisputed: true, keepsTickets: true });
+  });
+
+  it('reveal no chargeback in a dispute that Stripe has blocked', async () => {
+    const payment = await sold();
+    rig.fake.dispute(payment.id, 'prevented');
+    expect([await scene.reconcile(), (await scene.stored(payment)).state]).toEqual([[], 'sold']);
+  });
+
+  it('end the tickets after a chargeback that an exchange rate has made smaller, and report that it was won', async () => {
+    const payment = await sold();
+    rig.fake.dispute(payment.id, 'needs_response', payment.amount - 1);
+    await scene.reconcile();
+    expect((await scene.stored(payment)).state).toBe('refunded');
+    rig.fake.dispute(payment.id, 'won');
+    expect(await scene.reconcile()).toMatchObject([{ what: expect.stringContaining('has won the dispute') }]);
   });
 
   it('name the payment of a dispute, unless it belongs to another shop', async () => {

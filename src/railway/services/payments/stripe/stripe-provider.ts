@@ -51,6 +51,7 @@ const EVENT_TYPES = [
   'refund.failed',
   'charge.dispute.created',
   'charge.dispute.funds_withdrawn',
+  'charge.dispute.closed',
 ];
 const PAGE_SIZE = 100;
 const WEBHOOK_TOLERANCE_S = 300;

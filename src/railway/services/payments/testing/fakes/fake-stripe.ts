@@ -19,7 +19,11 @@ interface Session extends FakeAccount {
   readonly intentMetadata: Record<string, string>;
   /** The metadata of each refund, by its id. */
   readonly refundMetadata: Record<string, Record<string, string>>;
-  dispute?: { readonly status: string; readonly amount: number };
+  dispute?: {
+    readonly status: string;
+    readonly amount: number;
+    readonly balance_transactions: readonly { amount: number }[];
+  };
 }
 
 interface StripeEvent {
@@ -69,11 +73,17 @@ export class FakeStripe extends FakeProvider<Session> {
     this.#responses = new Table(options.directory, 'responses');
   }
 
-  /** @param status One that begins with `warning_` is an inquiry, which withdraws no money. */
+  /** @param status One that begins with `warning_` is an inquiry, which withdraws no money. Neither does `prevented`. */
   dispute(payment: string, status = 'needs_response', amount?: number): void {
     const session = this.accounts.rows.get(payment) as Session;
-    const type = session.dispute === undefined ? 'created' : 'funds_withdrawn';
-    session.dispute = { status, amount: amount ?? session.amount };
+    const type = session.dispute === undefined ? 'created' : status === 'won' ? 'closed' : 'funds_withdrawn';
+    const disputed = amount ?? session.amount;
+    const signs = /^(warning_|prevented)/.test(status) ? [] : status === 'won' ? [-1, 1] : [-1];
+    session.dispute = {
+      status,
+      amount: disputed,
+      balance_transactions: signs.map((sign) => ({ amount: sign * disputed })),
+    };
     this.#emit(`charge.dispute.${type}`, { object: 'dispute', payment_intent: intentIdOf(session) });
   }
 
