@@ -57,7 +57,10 @@ async function recovered() {
   const reconcile = async (request: pb.ReconcileRequest.$Properties = {}) => {
     const reports: pb.ReconcileProgress.$Properties[] = [];
     const run = async () => {
-      for await (const report of shop.payments.reconcile(OPERATOR, new pb.ReconcileRequest(request)))
+      for await (const report of shop.payments.reconcile(
+        OPERATOR,
+        new pb.ReconcileRequest({ singleCopy: true, ...request }),
+      ))
         reports.push(report);
     };
     await cluster.finish(run());
@@ -150,7 +153,9 @@ it('the stop remains if a payment cannot be compared', async () => {
 it('an old lost order waits for the archive, and no other old payment is refunded', async () => {
   const { shop, lost, reconcile, returned, losses, paidWithoutOrder, age } = await recovered();
   const outside = await paidWithoutOrder('forgotten/G1/2026-12-02/lost');
-  expect(await shop.finish(shop.payments.resumeSales(OPERATOR, { reason: 'outage' }))).toEqual({
+  expect(
+    await shop.finish(shop.payments.resumeSales(OPERATOR, { reason: 'outage', singleCopy: true })),
+  ).toEqual({
     unreconciled: true,
   });
   const later = await paidWithoutOrder('jinghu/G1/2026-12-02/deleted');
@@ -198,6 +203,18 @@ it('the sale does not resume on one disk, but does once the group has its ack qu
   for (const id of ['n4', 'n5']) await cluster.join(id);
   await cluster.run(60_000);
   expect(await runOn(cluster, 'payments resume-sales --reason outage')).toMatchObject({ code: 0 });
+  await order('later');
+});
+
+it('a node resumes the sale on one disk only with consent, whichever program asks', async () => {
+  const { shop, order } = await recovered();
+  const resume = (singleCopy: boolean) =>
+    shop.finish(
+      shop.payments.resumeSales(OPERATOR, new pb.ResumeSalesRequest({ reason: 'outage', singleCopy })),
+    );
+  await expect(resume(false)).rejects.toMatchObject({ reason: 'ACK_QUORUM_INVALID' });
+  await expect(order('early')).rejects.toMatchObject(STOPPED);
+  await resume(true);
   await order('later');
 });
 
@@ -256,7 +273,9 @@ it('ending a loss includes the child of a later split, but no loss that the surv
     pause: (ms: number) => sleep(shop.clock, ms),
   };
   const ofLine = { ...survey, losses: survey.losses.filter((loss) => loss.group === group) };
-  expect(await shop.finish(endLosses(shop.railkv, ofLine, true, timing))).toEqual([]);
+  expect(
+    await shop.finish(endLosses(shop.railkv, ofLine, { reconciled: true, singleCopy: true }, timing)),
+  ).toEqual([]);
   expect((await losses()).map((loss) => loss.group)).toEqual([0, 1]);
   await order('later', 'G5');
 });

@@ -286,16 +286,21 @@ export class ClusterCalls {
    * The call is idempotent, and is not retried.
    * @param node The group's leader.
    * @param loss The loss of a later recovery stays as it is. Unless `reconciled` is set, the loss is kept, and only the sale resumes.
-   * @throws RailkvError NOT_LEADER, NO_LEADER, GROUP_NOT_FOUND or UNKNOWN.
+   * @throws RailkvError NOT_LEADER, NO_LEADER, GROUP_NOT_FOUND, ACK_QUORUM_INVALID or UNKNOWN.
    * @internal
    */
   async endLoss(
     node: string,
-    loss: { readonly group: number; readonly recoveryEpoch: number; readonly reconciled: boolean },
+    loss: {
+      readonly group: number;
+      readonly recoveryEpoch: number;
+      readonly reconciled: boolean;
+      readonly singleCopy?: boolean;
+    },
     options: CallOptions = {},
   ): Promise<void> {
-    const { group, recoveryEpoch, reconciled } = loss;
-    await this.#ask(node, ADMIN.endLoss, { group, recoveryEpoch, reconciled }, options);
+    const { group, recoveryEpoch, reconciled, singleCopy = false } = loss;
+    await this.#ask(node, ADMIN.endLoss, { group, recoveryEpoch, reconciled, singleCopy }, options);
   }
 
   /**

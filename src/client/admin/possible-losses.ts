@@ -106,11 +106,12 @@ export interface Timing {
  * Resumes or removes the surveyed losses, and those that the children of splits have inherited from them since. It leaves every other
  * loss alone, because the caller has not seen that takeover.
  * @returns the groups whose loss could not be ended, because they have no leader
+ * @throws RailkvError ACK_QUORUM_INVALID if a group would sell on one disk, unless `singleCopy` is set. The other groups sell.
  */
 export async function endLosses(
   railkv: Pick<RailkvClient, 'cluster' | 'kv'>,
   { clusterId, losses }: LossSurvey,
-  reconciled: boolean,
+  { reconciled, singleCopy }: { readonly reconciled: boolean; readonly singleCopy: boolean },
   timing: Timing,
 ): Promise<number[]> {
   const isDue = (loss: RecoveredGroup): boolean =>
@@ -121,16 +122,25 @@ export async function endLosses(
     due.filter((loss) => !loss.withoutPayments).map(({ recoveryEpoch }) => recoveryEpoch),
   );
   const startedMs = timing.now();
-  for (let round = 0; round < ROUNDS_MAX && due.length > 0; round += 1) {
+  const refusals = new Map<number, RailkvError>();
+  for (let round = 0; round < ROUNDS_MAX && due.some(({ group }) => !refusals.has(group)); round += 1) {
     await Promise.all(
       due.map(async ({ leaderNode, group, recoveryEpoch }) => {
         if (leaderNode !== undefined)
-          await railkv.cluster.endLoss(leaderNode, { group, recoveryEpoch, reconciled }).catch(unlessDenied);
+          await railkv.cluster
+            .endLoss(leaderNode, { group, recoveryEpoch, reconciled, singleCopy })
+            .catch((error: unknown) => {
+              if (error instanceof RailkvError && error.reason === 'ACK_QUORUM_INVALID')
+                refusals.set(group, error);
+              else unlessDenied(error);
+            });
       }),
     );
     await timing.pause(ROUND_PAUSE_MS);
     due = (await surveyLosses(railkv)).losses.filter(isDue);
   }
+  const [refusal] = due.flatMap(({ group }) => refusals.get(group) ?? []);
+  if (refusal !== undefined) throw refusal;
   // Without this record, reconciliation leaves the older payments to an operator, so a failure need not fail the call.
   for (const epoch of reconciled ? [] : epochs)
     await updateJson(railkv.kv, PREFIX + resumedName(clusterId, epoch), (stored) =>
@@ -142,17 +152,18 @@ export async function endLosses(
 /**
  * Lets every recovered group sell, although its payments, if any, are not reconciled.
  * @returns false if no group has a possible loss
- * @throws RailkvError NO_LEADER if a group still refuses purchases. The other groups sell.
+ * @throws RailkvError NO_LEADER or ACK_QUORUM_INVALID if a group still refuses purchases. The other groups sell.
  */
 export async function resumeRecovered(
   railkv: Pick<RailkvClient, 'cluster' | 'kv'>,
   timing: Timing,
+  singleCopy = false,
 ): Promise<boolean> {
   const survey = await surveyLosses(railkv);
   const left = await endLosses(
     railkv,
     { ...survey, losses: survey.losses.filter(({ range }) => !isPlainSpace(range.start)) },
-    false,
+    { reconciled: false, singleCopy },
     timing,
   );
   if (left.length === 0) return survey.losses.length > 0;

@@ -17,6 +17,8 @@ export interface ReconcileOptions extends CallOptions {
   readonly archivedRuns?: readonly string[];
   /** The orders in the former cluster's archive that were paid through a link since `lostSinceMs`. */
   readonly archivedShares?: readonly ArchivedShare[];
+  /** After a recovery, resumes the sale although a group's ack quorum is still 1, so that one lost disk would lose new sales. */
+  readonly singleCopy?: boolean;
 }
 
 /** The part of a payment that an archived leg, replacement or waitlist choice has kept. It is not refunded. */

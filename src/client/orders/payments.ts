@@ -90,16 +90,22 @@ export class Payments {
    * Lets the order service take orders although the payments have not been reconciled since a restore or a recovery.
    * @param reason Why the sale cannot wait, for the audit record: 1 to 200 characters.
    * @returns false if neither was waiting for reconciliation.
-   * @throws RailkvError NO_LEADER if a recovered group has no leader, and so still refuses purchases.
+   * @throws RailkvError NO_LEADER if a recovered group has no leader, and so still refuses purchases, or ACK_QUORUM_INVALID if its ack
+   *   quorum is still 1 and `singleCopy` is not set.
    */
-  async resumeSales(reason: string, options: CallOptions = {}): Promise<boolean> {
-    return (await this.services.ask(PAYMENTS.resumeSales, { reason }, options)).unreconciled;
+  async resumeSales(
+    reason: string,
+    options: CallOptions & Pick<ReconcileOptions, 'singleCopy'> = {},
+  ): Promise<boolean> {
+    const { singleCopy = false, ...call } = options;
+    return (await this.services.ask(PAYMENTS.resumeSales, { reason, singleCopy }, call)).unreconciled;
   }
 
   /**
    * Compares the provider's payments with the orders and fixes the differences. It is safe to stop and restart at any time. The
    * default timeout is one hour.
-   * @throws RailkvError INVALID_REQUEST after a restore, if the former cluster may still be running.
+   * @throws RailkvError INVALID_REQUEST after a restore, if the former cluster may still be running. ACK_QUORUM_INVALID after a
+   *   recovery, if the payments were compared, but the sale would resume with an ack quorum of 1.
    */
   async *reconcile(options: ReconcileOptions = {}): AsyncIterable<ReconcileProgress> {
     const {
@@ -108,6 +114,7 @@ export class Payments {
       formerGone = '',
       archivedRuns,
       archivedShares = [],
+      singleCopy = false,
       ...call
     } = options;
     // To ignore a mistaken name of `dryRun` would issue refunds.
@@ -117,7 +124,7 @@ export class Payments {
     const archive = archivedRuns && { archiveChecked: true, archivedRuns: [...archivedRuns] };
     const responses = this.services.stream(
       PAYMENTS.reconcile,
-      { sinceMs, onlyLook: dryRun, formerGone, ...archive, archivedShares: [...archivedShares] },
+      { sinceMs, onlyLook: dryRun, formerGone, singleCopy, ...archive, archivedShares: [...archivedShares] },
       { timeoutMs: RECONCILE_TIMEOUT_MS, ...call },
     );
     for await (const response of responses) {

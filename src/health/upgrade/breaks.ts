@@ -198,6 +198,12 @@ export const BREAKS = {
     gain: 'No passenger travels on money that the bank has taken back. The buyer is notified, and a dispute that you win later is reported as a difference.',
     step: 'Before you upgrade the services, close the open chargebacks whose tickets should stay, or set `services.chargebacks: keep-tickets`. Add `charge.dispute.closed` to the events of your webhook at Stripe, and `charged-back.txt` to your own templates.',
   },
+  'single-copy': {
+    title:
+      'From level 33, `payments.resumeSales` and `payments.reconcile` do not resume the sale of a recovered group whose ack quorum is 1.',
+    gain: 'The nodes enforce what only the commands checked, so no program sells on one disk by accident.',
+    step: 'To sell before the lost nodes are replaced, pass `singleCopy: true`, or `--single-copy` to the command of 0.11.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

@@ -4,6 +4,8 @@
  */
 import { pb } from '../../proto/index.js';
 import { isPlainSpace, PLACEMENT_GROUP, sellsTickets } from '../../proto/keys.js';
+import { LEVEL_33_ENTRY_FORMAT } from '../../proto/versions.js';
+import { isSingleCopy, singleCopyRefusal } from '../../rules/cluster/single-copy.js';
 import type { PlacementView } from '../../shard/placement-view.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import { lossOf, type PossibleLoss } from '../host/replica/host-row.js';
@@ -12,7 +14,7 @@ import { atLeader } from './at-leader.js';
 
 export type LossCore = Pick<
   NodeCore,
-  'env' | 'host' | 'checks' | 'view' | 'outbox' | 'registry' | 'placement'
+  'env' | 'host' | 'checks' | 'view' | 'outbox' | 'registry' | 'placement' | 'config'
 >;
 
 const NOTHING = new Uint8Array(0);
@@ -92,17 +94,29 @@ export function lossesOf(core: LossCore): pb.GroupLoss[] {
   });
 }
 
+/** Below level 33 the caller decides, because the previous release's programs cannot state an operator's consent. */
+function wouldSellOnOneDisk({ view, config, checks }: LossCore, replica: HostedReplica): boolean {
+  const { range, configuration } = replica.meta;
+  return (
+    replica.group !== PLACEMENT_GROUP &&
+    sellsTickets(replica.group, range) &&
+    checks.commandFormat(replica) >= LEVEL_33_ENTRY_FORMAT &&
+    isSingleCopy(configuration.ackQuorum, view.defaults.defaultAckQuorum || config.defaultAckQuorum)
+  );
+}
+
 /**
  * Without payments, resuming the sale counts as the reconciliation.
- * @throws RailkvError as `atLeader`
+ * @throws RailkvError ACK_QUORUM_INVALID, or as `atLeader`
  */
 export async function endLoss(core: LossCore, request: pb.EndLossRequest, deadlineMs: number): Promise<void> {
-  const { group, recoveryEpoch, reconciled: isCompared } = new pb.EndLossRequest(request);
+  const { group, recoveryEpoch, reconciled: isCompared, singleCopy } = new pb.EndLossRequest(request);
   await atLeader(core, group, deadlineMs, (replica) => {
     const loss = lossOf(replica.meta);
     const reconciled = isCompared || isWithoutPayments(core, replica);
     if (loss === undefined || loss.recoveryEpoch > recoveryEpoch || (loss.resumed && !reconciled))
       return true;
+    if (!loss.resumed && !singleCopy && wouldSellOnOneDisk(core, replica)) throw singleCopyRefusal(group);
     const { ackQuorum } = replica.meta.configuration;
     replica.proposeConfChange(noteOf(ackQuorum, { loss: reconciled ? {} : { ...loss, resumed: true } }));
     return false;

@@ -81,7 +81,12 @@ async function reconcile(
   const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseDurationFlag(last);
   const archived =
     archive === false ? { archivedRuns: [] } : archive && (await searchArchive(archive, sinceMs, invocation));
-  const options = { sinceMs, ...(formerGone && { formerGone }), ...archived };
+  const options = {
+    sinceMs,
+    ...(formerGone && { formerGone }),
+    ...(singleCopy && { singleCopy }),
+    ...archived,
+  };
   if (dryRun || yes === true || !invocation.terminal.inIsTty || invocation.json)
     return await shown(await compare({ ...options, dryRun }, invocation), dryRun, invocation);
   const { differences, restore, recovery } = await compare({ ...options, dryRun: true }, invocation);

@@ -36,7 +36,7 @@ async function resumeSales(reason: string, singleCopy: boolean, invocation: Invo
   if (!singleCopy) await checkRedundancy(invocation);
   const railkv = await client();
   // The recovered groups come first, because they need neither a service nor a leader of group 0.
-  const isRecovered = await resumeRecovered(railkv, terminal);
+  const isRecovered = await resumeRecovered(railkv, terminal, singleCopy);
   if (isRecovered) terminal.err('no recovered group stops its sale any more\n');
   const cluster = await railkv.cluster.describe(call);
   const { clusterId, services } = cluster;

@@ -1,6 +1,7 @@
-/** Keeps the commands that resume the sale after a recovery from resuming it on a single disk. */
+/** Finds a group that would resume its sale on one disk before a command has changed anything. Nodes refuse that only from level 33. */
 import { namedGroups, stopsSales, surveyLosses } from '../../../client/admin/possible-losses.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { isSingleCopy, singleCopyFault } from '../../../rules/cluster/single-copy.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { Invocation } from '../../invocation.js';
 
@@ -13,7 +14,8 @@ export async function checkRedundancy({ client, call }: Invocation): Promise<voi
   const stopped = (await surveyLosses(railkv)).losses.filter(
     (loss) => stopsSales(loss) && loss.group !== PLACEMENT_GROUP,
   );
-  if (stopped.length === 0 || (await railkv.cluster.describe(call)).defaultAckQuorum === 1) return;
+  if (stopped.length === 0) return;
+  const { defaultAckQuorum } = await railkv.cluster.describe(call);
   const leaders = new Set(stopped.flatMap(({ leaderNode }) => leaderNode ?? []));
   const statuses = await Promise.all(
     [...leaders].map((node) => railkv.cluster.nodeStatus(node, { ...call, groups: true })),
@@ -21,14 +23,17 @@ export async function checkRedundancy({ client, call }: Invocation): Promise<voi
   const single = new Set(
     statuses
       .flatMap(({ groups }) => groups)
-      .filter(({ role, configuration }) => role === 'leader' && configuration.ackQuorum === 1)
+      .filter(
+        ({ role, configuration }) =>
+          role === 'leader' && isSingleCopy(configuration.ackQuorum, defaultAckQuorum),
+      )
       .map(({ group }) => group),
   );
   const groups = stopped.map(({ group }) => group).filter((group) => single.has(group));
   if (groups.length > 0)
     throw new CommandFailed(
       'UNUSABLE',
-      `nothing was changed, because the ack quorum of ${namedGroups(groups)} is still 1, so one lost disk would lose new sales`,
+      `nothing was changed, because ${singleCopyFault(namedGroups(groups))}`,
       {
         next: 'replace the lost nodes, and repeat the command once railkv group list shows a higher ack quorum; to sell before that, add --single-copy',
       },

@@ -116,7 +116,9 @@ export class OperatorCalls {
       throw new RailkvError('INVALID_REQUEST', message, { cause });
     }
     const recoveryReconciled =
-      isComplete && isRecovered && (await recoveries?.noteCompared(recovered, needsArchive)) === true;
+      isComplete &&
+      isRecovered &&
+      (await recoveries?.noteCompared(recovered, needsArchive, request.singleCopy)) === true;
     // Every complete pass lifts the stop, because release 0.8 could record a restore as reconciled and leave it.
     if (lostPeriod?.restore && isComplete)
       await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
@@ -217,11 +219,11 @@ export class OperatorCalls {
     await watch.refresh();
   }
 
-  async resumeSales({ reason }: pb.ResumeSalesRequest): Promise<pb.ResumeSalesResponse> {
+  async resumeSales({ reason, singleCopy }: pb.ResumeSalesRequest): Promise<pb.ResumeSalesResponse> {
     const note = checkNote(reason, 'reason');
     const wasStopped = (await this.parts.afterRestore?.liftSalesStop(note)) === true;
     const isRestored = (await this.parts.takeover.resumeSales()) || wasStopped;
     await this.parts.watch.refresh();
-    return { unreconciled: (await this.parts.recoveries?.resumeSales()) === true || isRestored };
+    return { unreconciled: (await this.parts.recoveries?.resumeSales(singleCopy)) === true || isRestored };
   }
 }

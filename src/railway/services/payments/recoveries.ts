@@ -63,11 +63,16 @@ export class Recoveries {
    * @param needsArchive Keeps the losses, because another pass must know them to refund the orders that are not archived.
    * @returns whether the losses were removed
    */
-  async noteCompared(recovered: Recovered, needsArchive: boolean): Promise<boolean> {
+  async noteCompared(recovered: Recovered, needsArchive: boolean, singleCopy: boolean): Promise<boolean> {
     await recoveryRecords(this.railkv.kv).put(recovered.clusterId, recovered.recoveryEpoch);
     if (recovered.losses.length > 0)
       await recoveryRecords(this.railkv.kv).put(comparedName(recovered.clusterId), this.#timing.now());
-    const left = await endLosses(this.railkv, recovered, !needsArchive, this.#timing);
+    const left = await endLosses(
+      this.railkv,
+      recovered,
+      { reconciled: !needsArchive, singleCopy },
+      this.#timing,
+    );
     return !needsArchive && left.length === 0;
   }
 
@@ -78,7 +83,7 @@ export class Recoveries {
   }
 
   /** @returns false if no group has a possible loss */
-  resumeSales(): Promise<boolean> {
-    return resumeRecovered(this.railkv, this.#timing);
+  resumeSales(singleCopy: boolean): Promise<boolean> {
+    return resumeRecovered(this.railkv, this.#timing, singleCopy);
   }
 }

@@ -372,8 +372,12 @@ describe('a restored cluster', () => {
 
   it('takes orders once an operator resumes the sale, and still asks for reconciliation', async () => {
     await shop.save()('second');
-    await expect(shop.service.resumeSales(OPERATOR, { reason: ' ' })).rejects.toThrow('give a reason');
-    expect(await shop.service.resumeSales(OPERATOR, { reason: 'the bank is down' })).toEqual({
+    await expect(shop.service.resumeSales(OPERATOR, { reason: ' ', singleCopy: false })).rejects.toThrow(
+      'give a reason',
+    );
+    expect(
+      await shop.service.resumeSales(OPERATOR, { reason: 'the bank is down', singleCopy: false }),
+    ).toEqual({
       unreconciled: true,
     });
     await expect(shop.service.checkSalesOpen()).resolves.toBeUndefined();
