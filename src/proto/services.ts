@@ -203,6 +203,16 @@ export const PLACEMENT_CATALOGUE = {
     CORRECTS,
   ),
   recordFares: unary('Placement/RecordFares', pb.RecordFaresRequest, pb.RecordFaresResponse, CORRECTS),
+  recordBuyerNaming: unary(
+    'Placement/RecordBuyerNaming',
+    pb.RecordBuyerNamingRequest,
+    pb.RecordBuyerNamingResponse,
+    {
+      roles: ['shop', ...OPERATORS],
+      audited: 'always',
+      work: 'settle',
+    },
+  ),
   changeRoom: unary('Placement/ChangeRoom', pb.ChangeRoomRequest, pb.ChangeRoomResponse, {
     roles: PUBLISHERS,
     audited: 'always',

@@ -109,7 +109,8 @@ export const ENTRY_FORMAT_MAX = 24;
  * - 16: the reports of groups can redraw the routing table after a recovery. A recovery may allow that below level 31.
  *   The settings can list the trusted agencies. A line stores the date until which it serves each station.
  * - 17: a waiting room can replace another that has the same id.
- * - 18: the format of level 33. The settings record that the sales mode `open` was chosen, and a line can be declared free.
+ * - 18: the format of level 33. The settings record that the sales mode `open` was chosen, and how gateways name buyers.
+ *   A line can be declared free.
  */
 export const LOWERING_PLACEMENT_FORMAT = 15;
 export const LEVEL_33_PLACEMENT_FORMAT = 18;
@@ -238,6 +239,8 @@ export const LEVEL_OF = {
   sources: 33,
   /** One line's fares end the free sale on all lines, and a notification service ends the sales mode `open` unless it was chosen. */
   safeSales: 33,
+  /** The cluster stores how gateways name buyers. */
+  buyerNaming: 33,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -64,6 +64,10 @@ export function checkJoinLevel(clusterLevel: number, wire: pb.NodeDescriptor): P
 /** The commands and fields of group 0 that need the newest level. */
 const NEW_FEATURES: readonly NewFeature<pb.PlacementCommand.$Properties>[] = [
   ['declaring a line free', ({ recordFares }) => Boolean(recordFares?.free?.length)],
+  [
+    'recording how buyers are named',
+    ({ recordBuyerNaming, setSettings }) => Boolean(recordBuyerNaming ?? setSettings?.settings?.buyerNaming),
+  ],
 ];
 
 /** Returns a refusal if a node of the previous release, which the level still admits, could not apply the command. */

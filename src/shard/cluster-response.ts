@@ -30,6 +30,7 @@ export function clusterResponse(
     level: view.level,
     sales: salesToWire(view.sales),
     ...trustedAgenciesToWire(view.trustedAgencies),
+    ...(view.buyerNaming && { buyerNaming: view.buyerNaming }),
     rooms: view.rooms.map(roomSettingsToWire),
     leaderZones: leaderZonesToWire(view.leaderZones),
     recoveryEpoch: view.recoveries.at(-1)?.epoch ?? 0,

@@ -31,6 +31,9 @@ const PLANS_PER_ENTRY_MAX = 1_024;
 export const STEPS_MAX = 8;
 export const TEXT_BYTES_MAX = 1_024;
 
+/** The settings that every node's view has, and learns through a new revision. */
+const IN_VIEW = ['sales', 'backup', 'trustedAgencies', 'buyerNaming'] as const;
+
 export function setSettings(
   state: PlacementState,
   asked: pb.SetSettingsRequest,
@@ -38,12 +41,11 @@ export function setSettings(
 ): PlacementAnswer {
   const settings = changedSettings(state.settings, asked.settings ?? new pb.PlacementSettings(), envelope);
   if ('kind' in settings) return settings;
-  const { sales, backup, trustedAgencies } = state.settings;
-  const refusal = settings.sales === sales ? undefined : checkSalesMode(state, envelope.timeMs);
+  const before = state.settings;
+  const refusal = settings.sales === before.sales ? undefined : checkSalesMode(state, envelope.timeMs);
   if (refusal !== undefined) return refusal;
   if (settings !== state.settings) state.setSettings(settings);
-  if (settings.sales !== sales || settings.backup !== backup || settings.trustedAgencies !== trustedAgencies)
-    state.touch();
+  if (IN_VIEW.some((name) => settings[name] !== before[name])) state.touch();
   return { kind: 'settings', settings };
 }
 
@@ -56,6 +58,18 @@ export const defaultSalesMode = (
   setSettings(
     state,
     hasChosenMode(state.settings) ? {} : { settings: new pb.PlacementSettings({ sales }) },
+    entry,
+  );
+
+/** Records a gateway's fingerprint unless the cluster has one, which only an operator may replace. */
+export const recordBuyerNaming = (
+  state: PlacementState,
+  { fingerprint }: pb.RecordBuyerNamingRequest,
+  entry: pb.PlacementEntry,
+): PlacementAnswer =>
+  setSettings(
+    state,
+    state.settings.buyerNaming ? {} : { settings: new pb.PlacementSettings({ buyerNaming: fingerprint }) },
     entry,
   );
 

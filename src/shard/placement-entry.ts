@@ -13,6 +13,8 @@ const FIRST_FORMAT_OF = {
   recoveryForbidsLowering: versions.LOWERING_PLACEMENT_FORMAT,
   /** The settings record that the sales mode `open` was chosen. */
   recordsOpenMode: versions.LEVEL_33_PLACEMENT_FORMAT,
+  /** The settings record how gateways name buyers. */
+  recordsBuyerNaming: versions.LEVEL_33_PLACEMENT_FORMAT,
   /** A line can be declared free. */
   hasFreeLines: versions.LEVEL_33_PLACEMENT_FORMAT,
 };

@@ -56,6 +56,7 @@ import {
 import {
   defaultSalesMode,
   endOperators,
+  recordBuyerNaming,
   setSettings,
   startOperators,
   updateOperators,
@@ -145,6 +146,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.recordFares != null) return this.#recordFares(command.recordFares, entry);
     if (command.defaultSalesMode && rulesOf(entry.format).recordsOpenMode)
       return defaultSalesMode(state, command.defaultSalesMode, entry);
+    if (command.recordBuyerNaming != null) return recordBuyerNaming(state, command.recordBuyerNaming, entry);
     if (command.liftSalesStop != null) return this.#liftSalesStop();
     if (command.setLeaderZone != null) return setLeaderZone(state, command.setLeaderZone);
     if (command.changeGroup != null) return changeGroup(state, command.changeGroup, entry);

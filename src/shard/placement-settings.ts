@@ -6,6 +6,7 @@
 
 import type { pb } from '../proto/index.js';
 import { SALES_MODES, type SalesMode, salesFromWire, salesToWire } from '../proto/placement-names.js';
+import { NAMING_SHAPE } from '../rules/orders/buyer-naming.js';
 import {
   trustedAgenciesFromWire,
   trustedAgenciesProblem,
@@ -52,6 +53,8 @@ export interface PlacementSettings {
   readonly backup?: { readonly expected: true };
   /** The agencies that may sell without a payment. A cluster without this list trusts none. */
   readonly trustedAgencies?: readonly string[];
+  /** The fingerprint of the settings with which gateways name buyers. It is absent until a gateway has recorded one. */
+  readonly buyerNaming?: string;
 }
 
 const NO_MAINTENANCE: Maintenance = { on: false, repairs: false, reason: '', sinceMs: 0, caller: '' };
@@ -73,7 +76,7 @@ export const DEFAULT_SETTINGS: PlacementSettings = {
 
 type NumericSetting = Exclude<
   keyof PlacementSettings,
-  'maintenance' | 'sales' | 'isOpenChosen' | 'backup' | 'trustedAgencies'
+  'maintenance' | 'sales' | 'isOpenChosen' | 'backup' | 'trustedAgencies' | 'buyerNaming'
 >;
 
 /** The minimum and maximum of each numeric setting. */
@@ -152,6 +155,13 @@ export function changedSettings(
   if (problem !== undefined) return refuse('INVALID_REQUEST', problem);
   if (trusted && trusted.trustedAgencies.join(' ') !== after.trustedAgencies?.join(' '))
     after = { ...after, ...trusted };
+  const buyerNaming = rulesOf(by.format).recordsBuyerNaming ? asked.buyerNaming : '';
+  if (buyerNaming && !NAMING_SHAPE.test(buyerNaming))
+    return refuse(
+      'INVALID_REQUEST',
+      'the fingerprint is not four groups of eight hexadecimal digits: copy it from the log of a gateway',
+    );
+  if (buyerNaming && buyerNaming !== after.buyerNaming) after = { ...after, buyerNaming };
   const requested = asked.maintenance;
   if (requested == null) return after;
   const reason = requested.reason;
@@ -170,9 +180,10 @@ export function changedSettings(
 }
 
 export function settingsToWire(settings: PlacementSettings): pb.PlacementSettings {
-  const { trustedAgencies, maintenance, sales, isOpenChosen, ...rest } = settings;
+  const { trustedAgencies, maintenance, sales, isOpenChosen, buyerNaming = '', ...rest } = settings;
   return {
     ...rest,
+    buyerNaming,
     maintenance: { ...maintenance },
     sales: salesToWire(sales),
     ...trustedAgenciesToWire(trustedAgencies),
@@ -203,6 +214,7 @@ export function settingsFromWire(wire: pb.PlacementSettings): PlacementSettings 
     sales: salesFromWire(wire.sales),
     ...(wire.sales === salesToWire('open') && { isOpenChosen: true }),
     ...trustedAgenciesFromWire(wire.trustedAgencies),
+    ...(wire.buyerNaming && { buyerNaming: wire.buyerNaming }),
   };
   for (const name of NUMERIC_SETTINGS) {
     const value = wire[name];

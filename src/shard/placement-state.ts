@@ -214,8 +214,9 @@ export class PlacementState {
   }
 
   #showSettings(): void {
-    const { sales, backup, trustedAgencies } = this.#settings;
+    const { sales, backup, trustedAgencies, buyerNaming = '' } = this.#settings;
     this.view.sales = sales;
+    this.view.buyerNaming = buyerNaming;
     this.view.backupExpected = backup !== undefined;
     this.view.trustedAgencies = trustedAgencies;
   }

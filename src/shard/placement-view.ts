@@ -59,6 +59,8 @@ export class PlacementView {
   sales: SalesMode = 'open';
   /** The agencies that may sell without a payment, or undefined if no list was ever set. */
   trustedAgencies: readonly string[] | undefined;
+  /** The fingerprint of the settings with which gateways name buyers, or empty if none is recorded. */
+  buyerNaming = '';
   /** The lines that have fares. */
   fares: FareRecord = NO_FARES;
   /** Whether nodes keep their logs for a continuous backup. */
@@ -179,6 +181,7 @@ export class PlacementView {
       ...trustedAgenciesToWire(this.trustedAgencies),
       fares: fareRecordToWire(this.fares),
       ...this.defaults,
+      ...(this.buyerNaming && { buyerNaming: this.buyerNaming }),
       ...(this.backupExpected && { backupExpected: true }),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
       ...(this.leaderZones.size > 0 && { leaderZones: leaderZonesToWire(this.leaderZones) }),
@@ -221,6 +224,7 @@ export class PlacementView {
     this.setLevel(levelFromWire(delta.level));
     this.setRecoveries(recoveriesFromWire(delta.recoveries));
     this.sales = salesFromWire(delta.sales);
+    this.buyerNaming = delta.buyerNaming;
     this.trustedAgencies = trustedAgenciesFromWire(delta.trustedAgencies)?.trustedAgencies;
     this.defaults = {
       defaultReplicas: delta.defaultReplicas,

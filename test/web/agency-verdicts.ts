@@ -29,7 +29,7 @@ export const METHOD_VERDICTS = table({
     Rooms: List Join; Itineraries: Plan; Payments: Begin Look; Notifications: ListMessages; Calls: Stream`),
   denied: methods(`
     Tickets: PreviewAmend; Keys: Put Get Delete Scan Txn Watch; Kv: Get Scan; Changes: Keys Orders;
-    Placement: LiftSalesStop RecordFares ChangeRoom RegisterLines ListNodes GetNode JoinCluster SetNodeLabels DrainNode UndrainNode
+    Placement: LiftSalesStop RecordFares RecordBuyerNaming ChangeRoom RegisterLines ListNodes GetNode JoinCluster SetNodeLabels DrainNode UndrainNode
       DecommissionNode RecommissionNode ListOperators GetOperator CancelOperator SetMaintenance SetLeaderZone GetSettings SetSettings
       SetReplication ExplainGroup;
     Admin: NodeStatus ScanReplica ChangeGroup Recover EndLoss NodeTraffic Scrub Compact Mark ReadLog ReportGateway GetWithdrawals;

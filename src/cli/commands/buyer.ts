@@ -10,6 +10,7 @@ import { confirm } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, type OptionsOf } from '../options.js';
 import { renderFacts } from '../output/table.js';
+import { addBuyerNaming } from './buyer-naming.js';
 
 const CAUSES: Readonly<Record<UnsettledOrder['cause'], string>> = {
   refund: 'a refund is pending or has failed',
@@ -20,9 +21,11 @@ const CAUSES: Readonly<Record<UnsettledOrder['cause'], string>> = {
 };
 
 export function addBuyer(parent: Command, cli: Cli) {
-  const own = parent
+  const group = parent
     .command('buyer')
-    .description("Erase a buyer's personal data.")
+    .description("Erase a buyer's personal data, or check how buyers are named.");
+  addBuyerNaming(group, cli);
+  const own = group
     .command('erase')
     .description(
       "Delete a buyer's contact details, saved passengers and order list, and show which data remains and until when.",

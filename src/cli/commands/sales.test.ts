@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeStatus, ServiceStatus } from '../../client/index.js';
+import type { ServiceStatus } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { VERSIONS } from '../../proto/versions.js';
 import { runWith } from '../testing/fakes.js';
 import { sampleCluster } from '../testing/samples.js';
 
@@ -11,7 +10,6 @@ function apis(over: Partial<typeof sampleCluster> = {}) {
     set,
     cluster: {
       describe: () => Promise.resolve({ ...sampleCluster, ...over }),
-      nodeStatus: async () => ({ clusterLevel: VERSIONS.level }) as NodeStatus,
       serviceStatus: async () => ({ services: ['orders', 'notifications'] }) as unknown as ServiceStatus,
     },
     operations: {

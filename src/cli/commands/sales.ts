@@ -1,6 +1,6 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from '@commander-js/extra-typings';
-import type { Cluster, Line, RailkvClient } from '../../client/index.js';
+import type { Cluster, Line } from '../../client/index.js';
 import { tryServices } from '../../health/processes/outbox.js';
 import { askServices, isMissing } from '../../health/processes/services.js';
 import { SALES_MODES, type SalesMode, salesToWire } from '../../proto/placement-names.js';
@@ -107,7 +107,11 @@ interface Changes {
 }
 
 /** @returns the lines that the change of the fare record has named */
-async function change({ mode, trusted, ...named }: Changes, invocation: Invocation) {
+async function change(
+  { mode, trusted, ...named }: Changes,
+  { level = LEVEL_OF.safeSales }: Cluster,
+  invocation: Invocation,
+) {
   const { call } = invocation;
   const client = await invocation.client();
   const lines = await client.tickets.lines(call);
@@ -122,13 +126,8 @@ async function change({ mode, trusted, ...named }: Changes, invocation: Invocati
     await client.tickets.recordFares({ forget, free, notFree }, call);
   if (trusted !== undefined) await client.operations.trustAgencies(trusted, call);
   if (mode !== undefined) await client.operations.setSettings({ sales: salesToWire(mode) }, call);
-  if (mode === 'open' && (await isBelowLevel(client, call))) await client.kv.put(OPEN_MODE_KEY, '', call);
+  if (mode === 'open' && level < LEVEL_OF.safeSales) await client.kv.put(OPEN_MODE_KEY, '', call);
   return { forget, free, notFree };
-}
-
-async function isBelowLevel({ cluster }: RailkvClient, call: Invocation['call']): Promise<boolean> {
-  const { answeredBy } = await cluster.describe(call);
-  return (await cluster.nodeStatus(answeredBy, call)).clusterLevel < LEVEL_OF.safeSales;
 }
 
 function listed(label: string, names: readonly string[]): string {
@@ -155,7 +154,7 @@ async function run(invocation: Invocation, changes: Changes): Promise<Result> {
   if (mode === undefined && trusted !== undefined) refuseModeAsAgency(trusted);
   const client = await invocation.client();
   const cluster = await client.cluster.describe(invocation.call);
-  const { forget, free, notFree } = await change(changes, invocation);
+  const { forget, free, notFree } = await change(changes, cluster, invocation);
   // The node that responds may not have applied the change yet.
   const lines = await client.tickets.lines(invocation.call);
   const namesOf = (test: (line: Line) => unknown): string[] => lines.filter(test).map(({ line }) => line);

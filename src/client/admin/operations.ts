@@ -182,6 +182,16 @@ export class Operations {
   }
 
   /**
+   * Records how a gateway names buyers, unless the cluster has such a record.
+   * @returns the fingerprint that the cluster has
+   * @throws RailkvError VERSION_TOO_OLD or INVALID_REQUEST.
+   * @internal
+   */
+  async recordBuyerNaming(fingerprint: string, options: CallOptions = {}): Promise<string> {
+    return (await this.#call(PLACEMENT.recordBuyerNaming, { fingerprint }, options)).fingerprint;
+  }
+
+  /**
    * Changes the placement settings. Omitted fields keep their values.
    * @throws RailkvError INVALID_REQUEST.
    */

@@ -27,6 +27,8 @@ export function clusterFrom(response: pb.GetClusterResponse): Cluster {
     answeredBy: response.answeredBy,
     sales: salesFromWire(response.sales),
     ...trustedAgenciesFromWire(response.trustedAgencies),
+    ...(response.buyerNaming && { buyerNaming: response.buyerNaming }),
+    ...(response.level > 0 && { level: response.level }),
     ...(response.salesStopped && { salesStopped: true }),
     ...(response.leaderZones.length > 0 && {
       leaderZones: response.leaderZones.map(({ line, zone }) => ({ line, zone })),

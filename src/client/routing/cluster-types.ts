@@ -45,6 +45,13 @@ export interface Cluster {
   readonly sales: SalesMode;
   /** The agencies that may sell without a payment where tickets have a price. It is absent if no list was ever set, which trusts none. */
   readonly trustedAgencies?: readonly string[];
+  /** The fingerprint of the settings with which gateways name the buyers who sign in. It is absent until a gateway has recorded one. */
+  readonly buyerNaming?: string;
+  /**
+   * The cluster level.
+   * @internal
+   */
+  readonly level?: number;
   /** Present while a restore stops all sales. */
   readonly salesStopped?: true;
   /** The preferred zones for leaders, sorted by line. It is absent if there are none. */

@@ -88,6 +88,7 @@ describe('the permission tables', () => {
       'queryLine',
       'queryStream',
       'readAvailability',
+      'recordBuyerNaming',
       'reportGateway',
       'runs',
       'search',

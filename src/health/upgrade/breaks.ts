@@ -204,6 +204,12 @@ export const BREAKS = {
     gain: 'The nodes enforce what only the commands checked, so no program sells on one disk by accident.',
     step: 'To sell before the lost nodes are replaced, pass `singleCopy: true`, or `--single-copy` to the command of 0.11.',
   },
+  'buyer-naming': {
+    title:
+      "From level 33, a gateway refuses sign-ins if its OpenID issuer, subject claim, client id or name key differs from that of the cluster's first gateway. The chart refuses such a change, and the removal of an agency that the cluster still trusts.",
+    gain: 'A corrected URL hides no order from its buyer, and no removed agency goes on selling without payment.',
+    step: 'Give all gateways the same settings. For an intended change, run the `railkv buyer naming --accept` or `railkv sales` that the refusal prints.',
+  },
 } as const satisfies Record<string, Break>;
 
 export type BreakId = keyof typeof BREAKS;

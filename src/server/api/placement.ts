@@ -7,6 +7,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { PLACEMENT } from '../../proto/services.js';
+import { NAMING_SHAPE } from '../../rules/orders/buyer-naming.js';
 import { roomSettingsToWire } from '../../rules/orders/rooms.js';
 import { lineNamed } from '../../rules/trains/named-lines.js';
 import { lostCandidates } from '../../shard/after-recovery.js';
@@ -109,6 +110,25 @@ export class NodePlacementService implements PlacementService {
     }
     const { revision } = await changePlacement(this.node.core, 'noted', caller, { recordFares }, deadlineMs);
     return { revision };
+  }
+
+  async recordBuyerNaming(
+    caller: Caller,
+    recordBuyerNaming: pb.RecordBuyerNamingRequest,
+    deadlineMs: number,
+  ): Promise<pb.RecordBuyerNamingResponse> {
+    const { core } = this.node;
+    if (!NAMING_SHAPE.test(recordBuyerNaming.fingerprint))
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        'the fingerprint is not four groups of eight hexadecimal digits',
+      );
+    // A gateway may call at any time, so only the first call costs a log entry.
+    const held = placementLeader(core).machine.settings;
+    const { settings } = held.buyerNaming
+      ? { settings: held }
+      : await changePlacement(core, 'settings', caller, { recordBuyerNaming }, deadlineMs);
+    return { fingerprint: settings.buyerNaming ?? '' };
   }
 
   async liftSalesStop(

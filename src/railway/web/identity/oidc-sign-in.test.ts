@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { OidcSettings } from './identity-provider.js';
 import { buyerNameOf } from './oidc-sign-in.js';
+import { SignInBlocked } from './sign-in-failure.js';
 import { CONFORMING, PROFILES, type ProviderProfile } from './testing/provider-profiles.js';
 import { ALICE, BOB, type ProviderOptions, TestProvider } from './testing/test-provider.js';
 import { Browser, testShop } from './testing/test-shop.js';
@@ -52,6 +53,15 @@ it.each([{}, { clientId: 'public', clientSecret: undefined }])(
     expect([...browser.cookies.keys()]).toEqual(['__Host-railkv-session', 'railkv-id-token']);
   },
 );
+
+it('begins and finishes no sign-in while the cluster names buyers otherwise', async () => {
+  const { provider, browser, begin, finish } = await scene();
+  const naming = { check: () => Promise.reject(new SignInBlocked('another issuer', 'set it again')) };
+  const { app, signIns } = testShop({ oidc: provider.settings({}), naming });
+  expect((await finish(await begin(), app)).status).toBe(503);
+  expect((await browser.get(app, '/auth/sign-in')).status).toBe(503);
+  expect([await browser.buyerAt(app), signIns]).toEqual([null, ['failed', 'failed']]);
+});
 
 it('derives a name that never changes, and that differs by key, issuer and subject', () => {
   expect(buyerNameOf('names', 'https://id.example', 'alice')).toBe('w_2e9657e7bd7b58d953270d219f168461');

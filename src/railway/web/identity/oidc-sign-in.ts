@@ -16,6 +16,7 @@ import {
   newFlowSecrets,
   type OidcSettings,
 } from './identity-provider.js';
+import type { NamingGuard } from './naming-guard.js';
 import { safeReturnPath, signInUrlOf } from './return-path.js';
 import { failureOf } from './sign-in-failure.js';
 import { signInPage } from './sign-in-page.js';
@@ -110,6 +111,7 @@ export class OidcSignIn {
     keys: SessionKeys,
     private readonly settings: OidcSettings,
     private readonly count: CountSignIn,
+    private readonly naming: Pick<NamingGuard, 'check'> | undefined,
   ) {
     this.#provider = new IdentityProvider(gateway, settings);
     this.#attempts = Array.from(
@@ -140,6 +142,7 @@ export class OidcSignIn {
     const returnTo = safeReturnPath(context.req.query('returnTo'), this.gateway);
     const attempt = { ...newFlowSecrets(), returnTo, beganMs: this.gateway.clock.wallMs() };
     try {
+      await this.naming?.check();
       const url = await this.#provider.authorizationUrl(
         attempt,
         (await this.#signedOut.get(context)) !== undefined,
@@ -164,6 +167,7 @@ export class OidcSignIn {
     own.cookie.clear(context);
     const { returnTo } = own.attempt;
     try {
+      await this.naming?.check();
       const account = await this.#provider.account(new URL(context.req.url).search, own.attempt);
       const refusal = await this.#refusalOf(context, account);
       if (refusal !== undefined) {

@@ -12,6 +12,7 @@ import type { RoutedApp } from '../http/routes.js';
 import { ChangeLimits, type ChangeRates } from './change-limits.js';
 import type { OidcSettings } from './identity-provider.js';
 import { BUYER_HEADER, localIdentity } from './local-identity.js';
+import type { NamingGuard } from './naming-guard.js';
 import { type CountSignIn, OidcSignIn } from './oidc-sign-in.js';
 import { signInUrlOf } from './return-path.js';
 import { type SessionKeys, SignedCookie } from './signed-cookie.js';
@@ -24,6 +25,7 @@ export interface IdentitySettings {
   /** The buyer of requests that name none, on an insecure cluster. */
   readonly defaultBuyer: string;
   readonly oidc: OidcSettings | undefined;
+  readonly naming?: Pick<NamingGuard, 'check'> | undefined;
   readonly sessionKeys: SessionKeys;
   readonly limits: ChangeRates;
 }
@@ -44,7 +46,7 @@ export function shopIdentity(
   const local = localIdentity(settings.defaultBuyer, limits);
   const session = new SignedCookie<Buyer>('railkv-session', sessionKeys, gateway);
   const signIn = oidc
-    ? new OidcSignIn(gateway, session, sessionKeys, oidc, countSignIn)
+    ? new OidcSignIn(gateway, session, sessionKeys, oidc, countSignIn, settings.naming)
     : verifyToken && new TokenSignIn(gateway, session, { verifyToken, isRevoked }, ['buyer']);
   if (signIn === undefined) return { identity: local };
   return {

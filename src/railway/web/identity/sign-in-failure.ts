@@ -12,6 +12,16 @@ export interface SignInFailure {
   readonly isByVisitor: boolean;
 }
 
+/** The gateway itself refuses every sign-in. */
+export class SignInBlocked extends Error {
+  constructor(
+    message: string,
+    readonly next: string,
+  ) {
+    super(message);
+  }
+}
+
 /** A visitor can put any `error_description` into a callback, so its length in the log is limited. */
 const WHY_LENGTH_MAX = 500;
 const CAUSES_MAX = 5;
@@ -34,6 +44,7 @@ const NEXT_STEPS: readonly (readonly [RegExp, string])[] = [
 ];
 
 export async function failureOf(error: unknown): Promise<SignInFailure> {
+  if (error instanceof SignInBlocked) return { why: error.message, next: error.next, isByVisitor: false };
   const [code, description] = await refusalOf(error);
   const parts = code === undefined ? causesOf(error) : [code, ...(description ? [description] : [])];
   const why = parts.join(': ').slice(0, WHY_LENGTH_MAX);

@@ -22,6 +22,7 @@ import type { Gateway } from '../gateway.js';
 import { assetsApp } from '../http/assets.js';
 import { NO_CLUSTER, type Refusal } from '../http/request-guard.js';
 import { guardConsole } from '../identity/console-guard.js';
+import { NamingGuard } from '../identity/naming-guard.js';
 import { type IdentitySettings, shopIdentity } from '../identity/shop-identity.js';
 import { StaffSessions } from '../identity/staff-sessions.js';
 import { TokenClients } from '../identity/token-clients.js';
@@ -231,7 +232,12 @@ class GatewayRun {
 
   #shop(gateway: Gateway, watch: ClusterWatch, { visitors }: WebListener): Mount[] {
     const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
-    const { identity, auth } = shopIdentity(gateway, this.options, (result) => this.#metrics.signIn(result));
+    const naming = this.options.oidc && new NamingGuard(gateway, this.options.oidc);
+    naming?.start();
+    if (naming) this.#clients.push(naming);
+    const { identity, auth } = shopIdentity(gateway, { ...this.options, naming }, (result) =>
+      this.#metrics.signIn(result),
+    );
     this.#view = new SearchView(gateway, this.options.limits.viewMemory);
     let isLoaded = false;
     this.#viewLoaded = this.#view.start(this.options.limits.viewWait).then(() => {
