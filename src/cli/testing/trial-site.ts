@@ -2,9 +2,11 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { type Cluster, RailkvError } from '../../client/index.js';
 import { temporaryFolder } from '../../env/testing/temporary-folder.js';
 import { filesIn } from '../../ops/deploy/folder-files.js';
 import { type FakeApis, FakeTerminal, type Ran, runWith } from './fakes.js';
+import { sampleCluster } from './samples.js';
 
 interface DeployJson {
   readonly clusterId: string;
@@ -20,6 +22,8 @@ interface DeployJson {
 export class TrialSite {
   readonly #folder = temporaryFolder();
   nowMs = Date.now();
+  /** The response of the running cluster, or undefined while it is down. */
+  cluster: Partial<Cluster> | undefined;
 
   constructor(clusterFile: string) {
     onTestFinished(() => rmSync(this.#folder, { recursive: true }));
@@ -56,15 +60,26 @@ export class TrialSite {
   }
 
   run(...options: string[]): Promise<Ran> {
-    return this.railkv([
-      'deploy',
-      '--config',
-      this.path('cluster.yaml'),
-      '--out',
-      this.path('site'),
-      '--no-program',
-      ...options,
-    ]);
+    const describe = async (): Promise<Cluster> => {
+      if (this.cluster === undefined) throw new RailkvError('NO_LEADER', 'no node responds');
+      return {
+        ...sampleCluster,
+        clusterId: JSON.parse(this.read('site/authority/deployment.json')).clusterId,
+        ...this.cluster,
+      };
+    };
+    return this.railkv(
+      [
+        'deploy',
+        '--config',
+        this.path('cluster.yaml'),
+        '--out',
+        this.path('site'),
+        '--no-program',
+        ...options,
+      ],
+      { cluster: { describe } },
+    );
   }
 
   /** @throws Error if the command fails */

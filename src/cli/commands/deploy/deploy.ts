@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Command, Option } from '@commander-js/extra-typings';
-import { RailkvError } from '../../../client/index.js';
+import { type Cluster, RailkvError } from '../../../client/index.js';
 import type { Restored } from '../../../ops/backup/restore.js';
 import type { Deployment } from '../../../ops/deploy/plan/deployment.js';
 import type { CreateData } from '../../../ops/deploy/plan/first-start.js';
@@ -35,7 +35,8 @@ type DeployFlags = OptionsOf<typeof addDeploy>;
 
 const NOTES = `It writes FOLDER/machines/HOST for each machine, FOLDER/operator with the credentials for your own commands, and FOLDER/authority
 with the CAs and secrets. Back up authority, and never copy it to a machine. Copy each machine's folder there with any tool, and run its
-install.sh. The command contacts no machine, except that --restore checks whether the cluster is running. Give a drill its own --out.
+install.sh. The command asks the running cluster only before --restore, and about a change of the sales mode, the trusted agencies or
+the sign-in. Give a drill its own --out.
 Run it again after you change the cluster file or upgrade railkv. It renews a certificate whose address has changed or that has less than
 a third of its validity left, and it never replaces a secret or a data directory. A node that is new in the file joins the running cluster.
 It refuses a secret that is corrupt, or that cannot be made again and has changed since the last run.
@@ -57,7 +58,7 @@ export function addDeploy(parent: Command, cli: Cli) {
     )
     .option(
       '--sales-changed',
-      "state that railkv sales has made the file's change of the sales mode or the trusted agencies",
+      "if the cluster does not respond: state that railkv sales has made the file's change of the sales mode or the trusted agencies",
     )
     .option('--restore <snapshot>', 'replace the cluster with a new one that has the data of this snapshot')
     .option('--yes', 'with --restore: replace the cluster without asking, even if it is running')
@@ -103,6 +104,10 @@ export function addDeploy(parent: Command, cli: Cli) {
         renewsAll: values.renew === true,
         acceptedSecrets: values.acceptSecret ?? [],
         isSalesChanged: values.salesChanged === true,
+        askCluster: async (clusterId) => {
+          const answer = await askCluster(clusterId, values.out, invocation);
+          return answer instanceof RailkvError || answer?.revision === 0 ? undefined : answer;
+        },
         withProgram: values.program,
         isDryRun: values.dryRun === true,
         restore: values.restore === undefined ? undefined : restoreOf(values.restore),
@@ -139,10 +144,17 @@ async function confirmReplacing(
     );
 }
 
-/** Asks the nodes of the last deployment, because the file of a drill may list other ones. */
-async function isRunning(clusterId: string, out: string, { host }: Invocation): Promise<boolean> {
+/**
+ * Asks the nodes of the last deployment, because the file of a drill may list other ones.
+ * @returns the error if they do not respond, or undefined if they are not that cluster's
+ */
+async function askCluster(
+  clusterId: string,
+  out: string,
+  { host }: Invocation,
+): Promise<Cluster | RailkvError | undefined> {
   const place = (name: string): string => resolve(out, 'operator', name);
-  if (!existsSync(place('cluster.yaml'))) return false;
+  if (!existsSync(place('cluster.yaml'))) return undefined;
   try {
     const client = await host.connect({
       seeds: findSeeds({ cluster: undefined, config: place('cluster.yaml'), env: {} }),
@@ -153,11 +165,17 @@ async function isRunning(clusterId: string, out: string, { host }: Invocation): 
         key: place('certs/operator.key'),
       },
     });
-    return (await client.cluster.describe().finally(() => client.close())).clusterId === clusterId;
+    const cluster = await client.cluster.describe().finally(() => client.close());
+    return cluster.clusterId === clusterId ? cluster : undefined;
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
-    return error.reason === 'UNAUTHENTICATED';
+    return error;
   }
+}
+
+async function isRunning(clusterId: string, out: string, invocation: Invocation): Promise<boolean> {
+  const answer = await askCluster(clusterId, out, invocation);
+  return answer instanceof RailkvError ? answer.reason === 'UNAUTHENTICATED' : answer !== undefined;
 }
 
 export async function checkContents({ config, processes, base }: Deployment): Promise<void> {

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { appendFileSync, cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { namingFingerprint } from '../../../rules/orders/buyer-naming.js';
 import { TrialSite } from '../../testing/trial-site.js';
 
 const FILE = `cluster: { name: main, replicas: 1, sales: paid }
@@ -168,6 +169,34 @@ describe('railkv deploy', () => {
     await site.deploy('--sales-changed');
     await site.deploy();
     expect((await site.run('--sales-changed')).code).toBe(EXIT.usage);
+  });
+
+  it('believes the running cluster, and not --sales-changed', async () => {
+    const { site, refusal } = await deployed();
+    site.edit('sales: paid', 'sales: notify, trustedAgencies: [north]');
+    site.cluster = { sales: 'paid' };
+    expect(await refusal('--sales-changed')).toMatch(
+      /railkv sales .*notify, and then repeat this command *$/,
+    );
+    site.cluster = { sales: 'notify' };
+    expect((await site.deploy()).notes.join()).toContain('railkv sales --trusted-agencies north');
+  });
+
+  it('needs no option for a new issuer that the cluster has accepted', async () => {
+    const { site, refusal } = await deployed();
+    site.edit('https://id.example', 'https://login.example');
+    site.cluster = { level: 33 };
+    const [, buyerNaming = ''] = /railkv buyer naming .*--accept ([\w-]+)/.exec(await refusal()) ?? [];
+    const { notes } = await site.deploy('--accept-secret', 'name', '--dry-run');
+    expect(notes.join()).toContain(
+      `refuse sign-ins until you run railkv buyer naming --accept ${buyerNaming}`,
+    );
+    site.cluster = { level: 33, buyerNaming };
+    await site.deploy();
+    const key = site.read(`${A}/name.key`).trim();
+    expect(buyerNaming).toBe(
+      namingFingerprint({ issuer: 'https://login.example', clientId: 'tickets' }, key),
+    );
   });
 
   it('compares the sales mode with an earlier deployment that calls it told', async () => {

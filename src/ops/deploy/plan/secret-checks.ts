@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path';
 import { certificatesOf } from '../../../env/certificate-chain.js';
 import { encryptedKeyFault, keyFault } from '../../../env/certificate-faults.js';
 import { describe } from '../../../env/describe.js';
+import { LEVEL_OF } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { readKeyFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -18,7 +19,7 @@ import { sha256Of } from '../folder-files.js';
 import { fingerprint, isOwnAuthority } from '../pki/authority.js';
 import { certificateIn } from '../pki/replacing.js';
 import type { Deployment } from './deployment.js';
-import { changedNaming } from './setting-checks.js';
+import { changedNaming, judgeNaming, type Predecessor } from './setting-checks.js';
 import { isGenerated, sourceFilesOf } from './source-files.js';
 
 /** The fingerprints of each secret's keys, by the name that `--accept-secret` takes. */
@@ -135,15 +136,17 @@ export function fingerprintsOf(
 
 /**
  * @param accepted The names of the secrets whose change is intended.
+ * @returns a note if the cluster has yet to accept a change
  * @throws CommandFailed UNUSABLE if a secret is corrupt, or SECRET_CHANGED
  * @throws UsageError if an accepted secret has not changed, so that the option cannot stay in a script and accept a later mistake
  */
-export function checkSecrets(
+export async function checkSecrets(
   deployment: Deployment,
   authority: string,
   recorded: Fingerprints | undefined,
   accepted: readonly string[],
-): void {
+  earlier: Predecessor,
+): Promise<string[]> {
   const machines = join(dirname(authority), 'machines');
   const folders = existsSync(machines) ? readdirSync(machines) : [];
   const secrets = secretsOf(deployment, authority).map((secret) => {
@@ -164,20 +167,30 @@ export function checkSecrets(
       isChanged: loss !== undefined && lost > 0 && (keepsAll || lost === before.length),
     };
   });
-  const naming = changedNaming(deployment, dirname(authority)).map(([setting, before]) => ({
+  const naming = changedNaming(deployment, earlier).map(([setting, before]) => ({
     name: 'name',
     path: setting,
     loss: "buyers may lose access to their orders, or get another buyer's",
     restore: `set ${setting} to ${before} again`,
   }));
   const changed = [...secrets.filter(({ isChanged }) => isChanged), ...naming];
-  const refused = changed.filter(({ name }) => !accepted.includes(name));
+  const nameKey = secrets.find(({ name }) => name === 'name');
+  const verdict = changed.some(({ name }) => name === 'name')
+    ? await judgeNaming(deployment, nameKey && words(readKeyFile(nameKey.path))[0], earlier)
+    : undefined;
+  const refused = changed.filter(
+    ({ name }) => !accepted.includes(name) && !(name === 'name' && verdict?.isAccepted),
+  );
   if (refused.length > 0)
     throw new CommandFailed(
       'SECRET_CHANGED',
       `${refused.map(({ path, loss }) => `${path} has changed since the last deployment, so ${loss}`).join('; ')}; nothing was written`,
       {
-        next: `${refused.map(({ restore }) => restore).join('; ')}; if the change is intended, run the command with ${[...new Set(changed.map(({ name }) => `--accept-secret ${name}`))].join(' ')}`,
+        next: `${refused.map(({ restore }) => restore).join('; ')}; ${consentOf(
+          changed.map(({ name }) => name),
+          verdict,
+          earlier,
+        )}`,
       },
     );
   const needless = accepted.find((name) => !changed.some((secret) => secret.name === name));
@@ -190,6 +203,25 @@ export function checkSecrets(
     );
   for (const secret of secrets) checkPair(secret, authority);
   for (const section of ['web', 'services.payments']) checkPublicCertificate(deployment, section);
+  return verdict?.isAccepted === false
+    ? [`the gateways refuse sign-ins until you run ${verdict.command}`]
+    : [];
+}
+
+/** Returns the steps with which an operator makes an intended change of these secrets. */
+function consentOf(
+  names: readonly string[],
+  naming: Awaited<ReturnType<typeof judgeNaming>>,
+  { hasOptions }: Predecessor,
+): string {
+  const first = naming?.isAccepted === false ? `run ${naming.command}, and then ` : '';
+  const options = [...new Set(names)]
+    .filter((name) => name !== 'name' || naming === undefined)
+    .map((name) => `--accept-secret ${name}`);
+  if (options.length === 0) return `if the change is intended, ${first}repeat the command`;
+  if (hasOptions || names.some((name) => name !== 'name'))
+    return `if the change is intended, ${first}run the command with ${options.join(' ')}`;
+  return `an intended change needs a cluster that responds, at level ${LEVEL_OF.buyerNaming}`;
 }
 
 /** Checks that the key of a public listener belongs to its certificate, because the process would not start otherwise. */

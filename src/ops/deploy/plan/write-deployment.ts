@@ -1,5 +1,6 @@
 /**
- * Turns a cluster file into the output folder of `railkv deploy`. It works on files only and contacts no machine.
+ * Turns a cluster file into the output folder of `railkv deploy`. It works on files only, except that it asks the running cluster about a
+ * change that concerns it.
  *
  * The record is written before any machine's folder, so a run that is interrupted is completed by the next one, and a data
  * directory reaches a folder only after its cluster's id is durable.
@@ -38,7 +39,7 @@ import { type FolderChanges, updateFolder } from './output-folder.js';
 import { describeProgram, findPackage, packProgram } from './program.js';
 import { type DeploymentRecord, readRecord, writeRecord } from './record.js';
 import { checkSecrets, fingerprintsOf } from './secret-checks.js';
-import { checkSales } from './setting-checks.js';
+import { checkSales, clusterFilesIn, type RunningCluster, type SalesStatements } from './setting-checks.js';
 import { isGenerated, sourceFilesOf } from './source-files.js';
 
 /** The settings of the keys that must stay the same after the first sale. */
@@ -47,7 +48,7 @@ const LASTING_SETTINGS = ['services.passengerKeyFrom', 'services.barcodeKeyFrom'
 /** The advice for a restore that lacks those keys. The Helm chart replaces it, because it keeps that folder in a Secret. */
 export const INTO_SAVED_FOLDER = "restore into the saved cluster's folder with --out";
 
-export interface DeployOptions {
+export interface DeployOptions extends SalesStatements {
   readonly file: string;
   readonly output: string;
   /** The directory of railkv's package.json. */
@@ -58,8 +59,10 @@ export interface DeployOptions {
   readonly renewsAll: boolean;
   /** The names of the secrets whose change is intended. */
   readonly acceptedSecrets: readonly string[];
-  /** Whether `railkv sales` has made the file's change of the sales mode or the trusted agencies. */
-  readonly isSalesChanged?: boolean;
+  /** Describes the cluster with this id. Returns undefined if it does not respond. */
+  readonly askCluster: (clusterId: string) => Promise<RunningCluster | undefined>;
+  /** The cluster files that the pods got last. Only the chart passes them, because its output folder begins empty. */
+  readonly earlierFiles?: readonly string[];
   readonly withProgram: boolean;
   readonly isDryRun: boolean;
   /** See `MachineSources`. */
@@ -103,8 +106,25 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   });
   checkRestoredKeys(deployment, options, earlier, authorityPath);
   const ownSecrets = checkOwnSecrets(deployment, earlier, authorityPath);
-  checkSecrets(deployment, authorityPath, earlier?.fingerprints, options.acceptedSecrets);
-  if (!createsData) checkSales(deployment, output, options.isSalesChanged === true);
+  let asked: Promise<RunningCluster | undefined> | undefined;
+  const predecessor = {
+    files: options.earlierFiles ?? clusterFilesIn(output),
+    async cluster() {
+      if (continued && !createsData) asked ??= options.askCluster(continued.clusterId);
+      return await asked;
+    },
+    hasOptions: options.earlierFiles === undefined,
+  };
+  const pending = [
+    ...(await checkSecrets(
+      deployment,
+      authorityPath,
+      earlier?.fingerprints,
+      options.acceptedSecrets,
+      predecessor,
+    )),
+    ...(createsData ? [] : await checkSales(deployment, predecessor, options)),
+  ];
   checkProviders(deployment, options);
   await options.checkContents(deployment);
   if (options.restore !== undefined && earlier !== undefined && !isDryRun)
@@ -150,7 +170,10 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
     removedMachines: removeOtherMachines(sources),
     operator,
     listeners: listenersOf(deployment),
-    notes: notesOf(contents, sources, options.restore !== undefined && earlier === undefined),
+    notes: [
+      ...pending,
+      ...notesOf(contents, sources, options.restore !== undefined && earlier === undefined),
+    ],
   };
 }
 

@@ -6,7 +6,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { stringify } from 'yaml';
-import type { RailkvClient } from '../../../client/index.js';
+import { type RailkvClient, RailkvError } from '../../../client/index.js';
+import { field } from '../../../env/json.js';
 import { salesToWire } from '../../../proto/placement-names.js';
 import { NODE_RECORD_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -15,6 +16,7 @@ import { initialDataOf } from '../../deploy/machine-manifest.js';
 import { makeToken } from '../../deploy/pki/authority.js';
 import { type CreateData, FIRST_START_MS } from '../../deploy/plan/first-start.js';
 import { readRecord } from '../../deploy/plan/record.js';
+import { isClusterFile, type RunningCluster } from '../../deploy/plan/setting-checks.js';
 import {
   type DeployOptions,
   type DeployReport,
@@ -85,7 +87,7 @@ export async function prepareRelease(parts: ReleaseParts): Promise<DeployReport>
   addFormerCluster(authority, release);
   const record = isRestore ? undefined : await existingRecord(parts, readRecord(authority)?.clusterId);
   const ids = await nodeIdsOf(parts, record);
-  const { report, begun } = await deployInto(parts, ids, isRestore);
+  const { report, begun } = await deployInto(parts, ids, record, isRestore);
   const { clusterId, bootstrap } = readRecord(authority)!;
   const firstStartOf = (id: string, pod: number): RecordedNode => {
     if (record !== undefined) return joiningNode(parts, id);
@@ -135,10 +137,12 @@ async function nodeIdsOf(parts: ReleaseParts, record: NodeRecord | undefined): P
 
 /** Runs `railkv deploy` in the work folder. `begun` describes the restore that it has left to the restore's Job. */
 async function deployInto(
-  { release, work, deploy }: ReleaseParts,
+  parts: ReleaseParts,
   ids: readonly string[],
+  record: NodeRecord | undefined,
   isRestore: boolean,
 ): Promise<{ report: DeployReport; begun: RecordedRestore | undefined }> {
+  const { release, work, deploy } = parts;
   const file = join(work, 'values.yaml');
   // `checkBackup` refuses a missing backup in the chart's own terms.
   const processes = { ...Object(release.file['deploy']), noBackup: !hasBackup(release) };
@@ -156,6 +160,9 @@ async function deployInto(
     output: join(work, 'site'),
     renewsAll: release.renews,
     acceptedSecrets: [],
+    askCluster: () => askCluster(parts, record),
+    earlierFiles: record ? await earlierFilesOf(parts) : [],
+    ignoresMode: modeOf(release) === undefined || awaitsPaid(release, record),
     withProgram: false,
     isDryRun: false,
     sharesFiles: true,
@@ -174,6 +181,32 @@ async function deployInto(
   return { report, begun };
 }
 
+const modeOf = ({ file }: Release): unknown => field(file['cluster'], 'sales');
+
+const awaitsPaid = (release: Release, record: NodeRecord | undefined): boolean =>
+  modeOf(release) === 'paid' && record?.isPaid === false;
+
+/** Returns the cluster files of the last revision, which are in the Secrets of the pods. */
+async function earlierFilesOf({ api, release }: ReleaseParts): Promise<string[]> {
+  const secrets = await Promise.all(['node', 'shop'].map((kind) => api.secret(`${release.name}-${kind}`)));
+  return secrets
+    .flatMap((secret) => Object.entries(secret?.files ?? {}))
+    .flatMap(([key, content]) => (isClusterFile(key.slice(key.indexOf('__') + 2)) ? String(content) : []));
+}
+
+async function askCluster(
+  parts: ReleaseParts,
+  record: NodeRecord | undefined,
+): Promise<RunningCluster | undefined> {
+  try {
+    const cluster = await withCluster(parts, record, async (connect) => (await connect()).cluster.describe());
+    return cluster.revision > 0 ? cluster : undefined;
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return undefined;
+  }
+}
+
 function joiningNode({ work, deploy }: ReleaseParts, id: string): RecordedNode {
   const validity = { ...deploy.validity, lengthMs: FIRST_START_MS };
   const token = makeToken(join(work, 'site/authority'), `join-${id}`, 'operator', validity);
@@ -189,12 +222,12 @@ function initialNode({ work }: ReleaseParts, clusterId: string, id: string, pod:
   return { id, joins: false, initial: Object.fromEntries(initial) };
 }
 
-/** Sets the sales mode `paid` once, for a cluster that was created before it had services. @returns whether it did */
+/** Sets the sales mode `paid` once, for a cluster that was created before it had services, unless the values name another. @returns whether it did */
 export async function finishRelease(parts: ReleaseParts): Promise<boolean> {
   const { api, release } = parts;
   const record = await readNodeRecord(api, release.name);
   if (record === undefined) throw missingRecord(release.name);
-  if (record.isPaid) return false;
+  if (!awaitsPaid(release, record)) return false;
   await loadAuthority(parts);
   await withCluster(parts, record, async (connect) =>
     (await connect()).operations.setSettings({ sales: salesToWire('paid') }),

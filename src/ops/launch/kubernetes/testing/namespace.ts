@@ -1,6 +1,6 @@
 /** A Kubernetes API in memory, with the chart's Job and init container. */
 import { projectRoot } from '../../../../../test/cluster/project-root.js';
-import type { RailkvClient } from '../../../../client/index.js';
+import { type Cluster, type RailkvClient, RailkvError } from '../../../../client/index.js';
 import { temporaryFolder } from '../../../../env/testing/temporary-folder.js';
 import type { Kubernetes, Secret } from '../api.js';
 import { prepareRelease, type ReleaseParts } from '../prepare-release.js';
@@ -16,6 +16,9 @@ export class Namespace {
   claims: string[] = [];
   hasStatefulSet = true;
   restorePort = 0;
+  /** The response of the running cluster, or undefined while it is down. */
+  cluster: Partial<Cluster> | undefined;
+  readonly settings: object[] = [];
   ready = ['rail-0', 'rail-1', 'rail-2'];
   /** The number of writes that succeed before the writer dies. */
   writesLeft = Number.POSITIVE_INFINITY;
@@ -41,6 +44,11 @@ export class Namespace {
     const operations = {
       decommission: async (id: string) => void this.decommissioned.push(id),
       nodes: async () => ({ nodes: ['n1', 'n2', 'n3'].map((nodeId) => ({ node: { nodeId } })) }),
+      setSettings: async (settings: object) => void this.settings.push(settings),
+    };
+    const describe = async (): Promise<Partial<Cluster>> => {
+      if (this.cluster === undefined) throw new RailkvError('NO_LEADER', 'no node responds');
+      return { revision: 1, ...this.cluster };
     };
     return job({
       api: this.api,
@@ -57,7 +65,7 @@ export class Namespace {
       },
       work: temporaryFolder(),
       launcher: {
-        connect: async () => ({ operations, close() {} }) as unknown as RailkvClient,
+        connect: async () => ({ operations, cluster: { describe }, close() {} }) as unknown as RailkvClient,
         terminal: { env: {}, err() {}, pause: async () => {} },
       },
       deploy: {
