@@ -218,6 +218,15 @@ it('a node resumes the sale on one disk only with consent, whichever program ask
   await order('later');
 });
 
+it('a node seals no run until the recovery is reconciled, whichever program asks', async () => {
+  const { cluster, shop, reconcile } = await recovered();
+  const { tickets } = await connect(cluster, 'archiver');
+  const seal = () => shop.finish(tickets.seal(runOf('G5'))).catch((error: Error) => error.message);
+  expect(await seal()).toContain('may have lost refunds');
+  await reconcile();
+  expect(await seal()).not.toContain('may have lost refunds');
+});
+
 it('a reconciled recovery may still have lost the closing note of a refund', async () => {
   const { shop, kept, reconcile } = await recovered();
   await shop.finish(shop.bank.pay(kept.payment));
@@ -240,7 +249,7 @@ it('a reconciled recovery may still have lost the closing note of a refund', asy
 it('resume-sales needs no service, and status then asks only for the reconciliation', async () => {
   const { cluster, order, status } = await recovered();
   expect((await runOn(cluster, 'payments resume-sales --reason outage --single-copy')).out).toBe(
-    'orders are taken again\n',
+    'the stop of sales has ended, but buyers cannot order until an order service runs\n',
   );
   await order('early');
   const kinds = (await status()).problems.map(({ kind }: { kind: string }) => kind);

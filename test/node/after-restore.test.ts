@@ -80,7 +80,9 @@ it.each(['an order', 'the mode paid', 'no payments'] as const)(
     await expect(buy()).rejects.toMatchObject(STOPPED);
     expect((await runOn(cluster, 'status -o json')).out).toContain('restore-stops-sales');
     expect((await runOn(cluster, 'payments resume-sales --reason outage')).out).toContain(
-      'orders are taken again',
+      history === 'the mode paid'
+        ? 'buyers cannot order until an order service runs'
+        : 'orders are taken again',
     );
     expect((await buy()).state).toBe('sold');
   },

@@ -73,6 +73,15 @@ describe('railkv replication', () => {
     expect(growing.polls()).toBe(4);
   });
 
+  it('reports the numbers that group 0 keeps when the others shrink', async () => {
+    const five: Numbers = [5, 3, 5, 3];
+    const { stdout } = await cluster([
+      [five, five],
+      [five, THREE],
+    ]).run('set 3 --all --yes');
+    expect(stdout).toContain('keys have 3 replicas and ack quorum 2, and group 0 has 5 replicas');
+  });
+
   it('says that existing groups keep their numbers without --all', async () => {
     const ran = await cluster([[ONE, ONE]]).run('set 3');
     expect(ran.code).toBe(EXIT.ok);

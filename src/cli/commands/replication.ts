@@ -145,11 +145,12 @@ async function setReplication(
       done,
     },
   });
-  const state = all ? `every group has ${numbers(target)}` : `new groups get ${numbers(target)}`;
+  const stateOf = (seen: Replication): string =>
+    all ? describeAll(seen, target) : `new groups get ${numbers(target)}`;
   if (!plan.changed && (!all || unfinished(before, target).length === 0)) {
     // The request must still win over an earlier change of one group that group 0 has not learned yet.
     if (all && !dryRun) await client.operations.setReplication(asked, invocation.call);
-    return present(`nothing to do: ${state}`, true);
+    return present(`nothing to do: ${stateOf(before)}`, true);
   }
   if (dryRun) {
     const what = all ? `the defaults and ${plural(plan.groups, 'group')}` : 'the defaults';
@@ -162,16 +163,29 @@ async function setReplication(
   const startedMs = invocation.terminal.now();
   await client.operations.setReplication(asked, invocation.call);
   const done = invocation.colours.green('done');
-  if (!all) return present(`${done} ${state}`, true);
+  if (!all) return present(`${done} ${stateOf(before)}`, true);
   if (!values.wait) {
     const waits = before.isPaused ? ' once maintenance mode is off' : '';
-    return present(`recorded: every group gets ${numbers(target)}${waits}`, false, 'railkv replication');
+    return present(
+      `recorded: every group of lines or keys gets ${numbers(target)}${waits}`,
+      false,
+      'railkv replication',
+    );
   }
   await waitForAll(invocation, target);
+  const state = stateOf(await readReplication(client, invocation.call));
   return present(
     `${done} ${state} (${((invocation.terminal.now() - startedMs) / 1_000).toFixed(1)} s)`,
     true,
   );
+}
+
+/** Group 0 has 3 or 5 voters and a majority as its ack quorum, and does not shrink with the others. */
+function describeAll({ shapes }: Replication, target: VoteCounts): string {
+  const placement = shapes.find(isPlacement)?.now ?? target;
+  return same(placement, target)
+    ? `every group has ${numbers(target)}`
+    : `the groups of lines and keys have ${numbers(target)}, and group 0 has ${numbers(placement)}`;
 }
 
 /** @throws CommandFailed for 0, which the SDK would take as a majority. */

@@ -200,8 +200,8 @@ export const BREAKS = {
   },
   'single-copy': {
     title:
-      'From level 33, `payments.resumeSales` and `payments.reconcile` do not resume the sale of a recovered group whose ack quorum is 1.',
-    gain: 'The nodes enforce what only the commands checked, so no program sells on one disk by accident.',
+      'From level 33, `payments.resumeSales` and `payments.reconcile` do not resume the sale of a recovered group whose ack quorum is 1. At any level, `tickets.seal` and `tickets.retire` wait until a recovery is complete.',
+    gain: 'The nodes enforce what only the commands checked, so no program sells on one disk, or archives a lost refund, by accident.',
     step: 'To sell before the lost nodes are replaced, pass `singleCopy: true`, or `--single-copy` to the command of 0.11.',
   },
   'buyer-naming': {

@@ -20,6 +20,8 @@ interface Resumed {
   readonly wasWaiting: boolean;
   /** True if payments have yet to be reconciled. */
   readonly unreconciled: boolean;
+  /** True if buyers need an order service, and none is connected. */
+  readonly lacksService: boolean;
 }
 
 /**
@@ -50,12 +52,10 @@ async function resumeSales(reason: string, singleCopy: boolean, invocation: Invo
   const records = restoreRecords(railkv.kv);
   const restore = await records.get(clusterId);
   const isRestored = restore !== undefined && restore.reconciledMs === undefined;
+  const lines = await railkv.tickets.lines(call);
+  const charges = needsServices({ cluster, lines });
   // The present state counts too, because payments may have begun after the snapshot.
-  const hasPayments =
-    isRestored &&
-    (restore.hadPayments === true ||
-      services.length > 0 ||
-      needsServices({ cluster, lines: await railkv.tickets.lines(call) }));
+  const hasPayments = isRestored && (restore.hadPayments === true || services.length > 0 || charges);
   const nowMs = terminal.now();
   if (isRestored)
     await records.update(clusterId, (latest) => ({
@@ -64,6 +64,7 @@ async function resumeSales(reason: string, singleCopy: boolean, invocation: Invo
       ...latest,
     }));
   return {
+    lacksService: charges && services.length === 0,
     wasWaiting:
       isRecovered ||
       isKnownToService ||
@@ -90,10 +91,14 @@ export function addResumeSales(parent: Command, cli: Cli): void {
   );
   clusterOptions(command).action(({ reason, singleCopy }) =>
     cli.run(command, 'changes', async (invocation) => {
-      const { wasWaiting, unreconciled } = await resumeSales(reason, singleCopy === true, invocation);
+      const { wasWaiting, unreconciled, lacksService } = await resumeSales(
+        reason,
+        singleCopy === true,
+        invocation,
+      );
       return {
         human: wasWaiting
-          ? 'orders are taken again\n'
+          ? `${lacksService ? 'the stop of sales has ended, but buyers cannot order until an order service runs' : 'orders are taken again'}\n`
           : 'no restore or recovery is waiting for reconciliation: nothing was changed\n',
         ...(unreconciled && {
           next: 'refund the lost orders as soon as you can: railkv payments reconcile',

@@ -208,7 +208,7 @@ function warningsOf(detail: RunDetail, preview: AmendmentPreview, sinceMs: numbe
   const warnings: string[] = [];
   if (!notifies && retimed.orders + reseated.orders + withdrawn.orders > 0)
     warnings.push(
-      'buyers of tickets without a price are not notified, because the sales mode is open; railkv sales notify turns notifications on',
+      'buyers of tickets without a price are not notified, because the sales mode is open; that needs a notification service, and railkv sales notify',
     );
   if (preview.checked.orders > 0 && progressAt(detail, sinceMs).stopsLeft > 0)
     warnings.push(

@@ -200,6 +200,15 @@ export class CommandChecks {
     return undefined;
   }
 
+  /** An order may lack a lost refund until the reconciliation, which cannot repair it once its run is sealed. */
+  archiveBlocker({ meta }: HostedReplica, { seal, retire }: pb.Command): RailkvError | undefined {
+    if (!(seal ?? retire) || lossOf(meta) === undefined) return undefined;
+    return new RailkvError(
+      'RUN_IN_USE',
+      `the run stays in the store, because a recovery of group ${meta.group} may have lost refunds: complete that recovery first, as railkv status describes`,
+    );
+  }
+
   /**
    * Rejects a purchase on a train run that is sold through a waiting room, unless an order service states that this room has
    * admitted the buyer. A service that has not noticed the room yet therefore cannot bypass it.
