@@ -279,9 +279,11 @@ function drawLimits(random: SeededRandom): Partial<HostLimits> {
   if (random.chance(0.2)) limits.frameBytesMax = random.between(256, 8_192);
   if (random.chance(0.2)) limits.cacheBytesMax = 0;
   if (random.chance(0.3)) limits.quiesceAfterTicks = random.between(3, 20);
-  // These two limits are derived, because an extra random draw would change every later draw of existing seeds.
+  // These limits are derived, because an extra random draw would change every later draw of existing seeds.
   if (limits.quiesceAfterTicks !== undefined) limits.quiesceDeadTicks = 2 * limits.quiesceAfterTicks + 20;
   if (limits.checkpointsAtOnce !== undefined) limits.longEntryBytes = 1;
+  if (limits.checkpointAgeMs !== undefined && limits.checkpointAgeMs % 2 === 0)
+    limits.entryRowsMax = 1 + (limits.checkpointAgeMs % 7);
   if (random.chance(0.2)) limits.heartbeatTicks = random.between(1, 4);
   return limits;
 }

@@ -18,7 +18,7 @@ import type { Reply, TicketsService } from '../node-api.js';
 import { readAvailability } from './availability.js';
 import { AvailabilityCache } from './availability-cache.js';
 import { monotonicDeadline } from './call-deadline.js';
-import { latestByDefault, type ReadingCore, readResponse } from './reads.js';
+import { latestByDefault, type ReadingCore, readInSlices, readResponse } from './reads.js';
 import type { RegisteredLines } from './registered-lines.js';
 import type { ResponseCache } from './response-cache.js';
 import { unservedGroup } from './routed-group.js';
@@ -235,20 +235,18 @@ export class NodeTicketsService implements TicketsService {
   ): Promise<pb.PreviewAmendResponse.$Properties> {
     const { core } = this.node;
     const amend = request.amend ?? new pb.Amend();
-    return this.lines.guard(request, amend.run?.line, deadlineMs, () =>
-      readResponse(core, request, deadlineMs, ({ machine, group }) => ({
+    return this.lines.guard(request, amend.run?.line, deadlineMs, () => {
+      const slices = previewAmend(amend);
+      slices.next();
+      return readInSlices(core, request, deadlineMs, ({ machine, group }) => ({
         missing: () => missingPreview(machine, amend),
-        read: () => ({
-          ...previewAmend(
-            machine,
-            amend,
-            core.liveness.clocks.clusterWallMs(),
-            core.floor.entryFormat(group),
-          ),
-          notifies: core.checks.recordsOrderChanges(machine),
-        }),
-      })),
-    );
+        read: () => {
+          const nowMs = core.liveness.clocks.clusterWallMs();
+          const { done, value } = slices.next({ machine, nowMs, format: core.floor.entryFormat(group) });
+          return done ? { ...value, notifies: core.checks.recordsOrderChanges(machine) } : undefined;
+        },
+      }));
+    });
   }
 }
 

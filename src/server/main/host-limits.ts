@@ -15,6 +15,7 @@ export function hostLimits(limits: Limits, cacheBytesMax: number): HostLimits {
     queuedBytesMax: limits.queuedBytes,
     entryCommandsMax: limits.entryCommands,
     entryBytesMax: limits.entryBytes,
+    entryRowsMax: HOST_LIMITS.entryRowsMax,
     roundMsMax: limits.round,
     longEntryBytes: limits.longEntry,
     frameBytesMax: limits.frameBytes,

@@ -96,6 +96,8 @@ const MARKER_OF = {
   recordsDelayLengths: ROW_LEVEL_33,
   /** GetOutcome finds a transaction by any of its keys. */
   settlesByAnyKey: ROW_LEVEL_33,
+  /** An entry's work is bounded by `EntryBudget`, and runs take turns in the due work. */
+  boundsWork: ROW_LEVEL_33,
   /** A line records when its retired runs last moved money, and a run counts a reversed refund as such a movement. */
   recordsRetiredRefunds: ROW_LEVEL_33,
 };

@@ -68,7 +68,15 @@ export const AMENDMENT_REASON_LENGTH_MAX = 200;
 export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;
 
 // --- work for each entry (format) ---
-/** The most holds that one entry expires. */
+/** The rows that the commands of one entry may read and rewrite (see `entry-budget.ts`). A full entry of purchases needs half of them. */
+export const ENTRY_ROWS_MAX = 4_096;
+/** The rows that an entry's due work may read and rewrite, and likewise its sweep. */
+export const DUE_ROWS_MAX = 1_024;
+/** The bytes that each row of an allowance adds to it, which makes 8 MiB for the commands. */
+export const ENTRY_BYTES_PER_ROW = 2_048;
+/** The most waiters that get seats in one step. */
+export const STEP_WAITERS_MAX = 64;
+/** The most holds that one entry expires as due work, or one purchase before it is postponed. */
 export const ENTRY_EXPIRES_MAX = 256;
 /** The most plain keys that one entry expires, besides those that its commands name. It also restarts at most this many TTLs. */
 export const ENTRY_KEY_EXPIRES_MAX = 256;

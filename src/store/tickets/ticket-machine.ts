@@ -33,7 +33,12 @@ import { addPresentOrder } from './commands/present-order.js';
 import { refusePlan } from './commands/purchase.js';
 import { type EntryRules, rulesOf } from './entry-rules.js';
 import { EntryEvents } from './legacy/entry-events.js';
-import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX, ENTRY_LEAF_SWEEPS_MAX } from './limits.js';
+import {
+  COMMANDS_PER_LEAF_SWEEP,
+  DUE_ROWS_MAX,
+  ENTRY_DUE_RUNS_MAX,
+  ENTRY_LEAF_SWEEPS_MAX,
+} from './limits.js';
 import { replacedOrder } from './orders/link.js';
 import { heldUntilMs } from './orders/order.js';
 import { clarifyRefusal, refusal } from './refusals.js';
@@ -117,6 +122,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     state.outbox.index = context.index;
     this.#enableFeatures(rules, entry);
     const ahead = rules.setsTimeBack && isAhead(state.timeMs, entry);
+    const allow = (rows: number): void => state.budget.begin(state.rules.boundsWork ? rows : undefined);
+    allow(DUE_ROWS_MAX);
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {
       state,
@@ -130,6 +137,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       countOrder: context.countOrder,
     };
     if (!ahead) doDueWork(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
+    allow(entry.rowsMax);
     const answers = entry.commands.map((command) => {
       const answer = applyCommand(at, command);
       addPresentOrder(at, command, answer);
@@ -137,8 +145,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     });
     for (const answer of answers) clarifyRefusal(answer);
     const leaves = entry.sweep ? ENTRY_LEAF_SWEEPS_MAX : Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP);
+    allow(DUE_ROWS_MAX);
     if (entry.sweep?.dropFrom) state.keys.dropTombstones(entry.sweep.dropFrom, state.timeMs);
     else state.sweepTrees(leaves);
+    state.budget.begin(undefined);
     state.entryApplied(context.index, answers.length, events);
     if (context.defersWork !== true) state.flushWhatIsDue();
     if (entry.split !== undefined && cuts(entry.split, state)) this.splitOrdered = entry.split;

@@ -28,6 +28,7 @@ import type { CacheOwner } from '../state/row-cache.js';
 import type { GroupRange } from '../state/state-machine.js';
 import { eventsBucket, groupBucket, groupLineRow, lineBucket, overlaps } from './buckets.js';
 import { decodeOrFail } from './damage.js';
+import { EntryBudget } from './entry-budget.js';
 import { FormatMarkers } from './format-markers.js';
 import type { GroupRules } from './group-rules.js';
 import { PlainKeys } from './keys/plain-keys.js';
@@ -70,6 +71,9 @@ export interface SplitRows {
 /** Runs with many changed rows are flushed after this many commands. Encoding them then takes a few milliseconds. */
 const FLUSH_COMMANDS = 1_000;
 
+/** Updating this many counts of free seats costs about as much as rewriting a row. */
+const COUNTS_PER_ROW = 8_192;
+
 const foreign = (): RailkvError =>
   new RailkvError('EPOCH_STALE', 'the requested key belongs to another group: refresh the route and retry');
 
@@ -92,6 +96,7 @@ export class TicketState {
   notifiesAll = false;
   readonly markers = new FormatMarkers();
   readonly revisions = new Revisions();
+  readonly budget = new EntryBudget();
   #rangeStart = '';
   #rangeEnd = '';
   range: GroupRange;
@@ -139,10 +144,10 @@ export class TicketState {
     this.runs = new OpenRuns({ store, cache, outbox: this.outbox, seed, isPinned, noteTasks, noteRevision });
     const shortens = (): boolean => this.markers.has(ROW_AISLES);
     this.keys = new PlainKeys(
-      { store, cache, isPinned, shortens, revisions: this.revisions },
+      { store, cache, isPinned, shortens, revisions: this.revisions, budget: this.budget },
       this.#rangeStart,
     );
-    this.requestTree = new RequestTree(store, cache, this.#rangeStart);
+    this.requestTree = new RequestTree(store, cache, this.budget, this.#rangeStart);
   }
 
   // --- range ---
@@ -343,8 +348,21 @@ export class TicketState {
   /** Records a change of a published run or of one of its orders. @returns the revision of that change */
   runChanged(run: Run): number {
     this.runs.touch(run);
+    this.chargeChanges(run, 1);
     run.noteRevision(this.revisions.next(this.timeMs));
     return run.revision;
+  }
+
+  /** Charges the entry for changed orders or seats. Each updates the counts of free seats, which have a cell for each pair of stops. */
+  chargeChanges({ plan }: Run, count: number): void {
+    this.budget.charge(count * (1 + Math.floor((plan?.segments ?? 0) ** 2 / COUNTS_PER_ROW)));
+  }
+
+  /** Charges the entry for a run's seat maps, because they are rewritten whole. */
+  chargeRun(run: Run): void {
+    if (!this.budget.claim(run.bucket)) return;
+    for (const { layout, segments } of run.classes.values())
+      this.budget.charge(1, (layout.count * segments) >> 3);
   }
 
   advance(timeMs: number): number {
@@ -470,7 +488,15 @@ export class TicketState {
     const blockMs = run.blocks.nextToEnd?.untilMs;
     const expiryMs = hold ? Math.min(heldUntilMs(hold.outcome.order), blockMs ?? Infinity) : blockMs;
     const deadlineMs = run.hasPass ? Math.min(expiryMs ?? Infinity, this.timeMs + 1) : expiryMs;
-    this.setDue(run, deadlineMs);
+    // A run that is already due keeps its place among the others, however its deadline changes.
+    const isDue = (ms: number | undefined): boolean => (ms ?? Infinity) <= this.timeMs + 1;
+    const stays = isDue(this.dueRuns.get(run.bucket)) && isDue(deadlineMs);
+    if (!(stays && this.rules.boundsWork)) this.setDue(run, deadlineMs);
+  }
+
+  /** Puts a run that still has due work behind all others that have some. */
+  endTurn(run: Run): void {
+    if ((this.dueRuns.get(run.bucket) ?? Infinity) <= this.timeMs) this.setDue(run, this.timeMs + 1);
   }
 
   /** @param deadlineMs when `doDueWork` next visits the run, or undefined for never */

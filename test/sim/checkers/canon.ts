@@ -22,7 +22,10 @@ export interface CanonEntry {
   readonly format: number;
   /** The group's time at this entry, which can differ from the timestamp in the entry. */
   readonly nowMs: number;
+  /** The commands without those that the entry has postponed. If such a command had an effect, the other checkers find it unexplained. */
   readonly commands: readonly CanonCommand[];
+  /** The number of rows to which the leader has limited the commands, or 0 for the default. */
+  readonly rowsMax?: number;
   /** The node that applied the entry first. While listeners run, its state machine has the state as of this entry. */
   readonly node: string;
   /**
@@ -66,7 +69,7 @@ export class Canon implements Checker {
     }
     if (index <= history.highest) return;
     history.highest = index;
-    const { timeMs, latestMs, commands } = decodeEntry(event.data, event.answers);
+    const { timeMs, latestMs, rowsMax, commands } = decodeEntry(event.data, event.answers);
     const late = (command: CanonCommand['command']): boolean =>
       (command?.notAfterMs ?? 0) >= timeMs && (command?.notAfterMs ?? 0) < history.nowMs;
     // The group's time is set back if it is ahead of every node's clock and would make a command expire.
@@ -79,7 +82,8 @@ export class Canon implements Checker {
       index,
       format,
       nowMs: history.nowMs,
-      commands,
+      commands: commands.filter((each) => !isPostponed(each)),
+      rowsMax,
       node,
       ...(split && { split }),
     };
@@ -89,6 +93,9 @@ export class Canon implements Checker {
     for (const listener of this.listeners) listener.entry(entry);
   }
 }
+
+const isPostponed = ({ answer }: CanonCommand): boolean =>
+  answer.refusal?.metadata?.['postponed'] !== undefined;
 
 function decoded(bytes: Uint8Array | null | undefined): pb.Command.$Properties | undefined {
   try {
@@ -135,15 +142,21 @@ function bodyOf(command: pb.Command.$Properties): string {
 export function decodeEntry(
   data: Uint8Array,
   answers: readonly unknown[],
-): { readonly timeMs: number; readonly latestMs: number; readonly commands: readonly CanonCommand[] } {
-  if (data.length === 0) return { timeMs: 0, latestMs: 0, commands: [] };
-  const { timeMs, latestMs, commands, purchases } = pb.CommandEntry.decode(new Uint8Array(data));
+): {
+  readonly timeMs: number;
+  readonly latestMs: number;
+  readonly rowsMax: number;
+  readonly commands: readonly CanonCommand[];
+} {
+  if (data.length === 0) return { timeMs: 0, latestMs: 0, rowsMax: 0, commands: [] };
+  const { timeMs, latestMs, rowsMax, commands, purchases } = pb.CommandEntry.decode(new Uint8Array(data));
   const all = purchases ? purchasesIn(purchases) : [];
   for (const [before, { caller, command: bytes, place }] of commands.entries())
     all.splice((place ?? 0) + before, 0, { caller: caller ?? '', command: decoded(bytes) });
   return {
     timeMs,
     latestMs,
+    rowsMax,
     commands: all.map(({ caller, command }, at) => ({
       caller,
       command,

@@ -2,10 +2,12 @@
  * Lists every checker in the order in which they run. Specific ones precede the catch-all ones. The view of the disks is last, so
  * that the others see its previous state.
  */
+
 import type { Checker, SimEvent, World } from '../world.js';
 import { AcksAreDurable, AnsweredIsDurable } from './acks.js';
 import { AmendedRuns } from './amended-runs.js';
 import { Books } from './books.js';
+import { BoundedWork } from './bounded-work.js';
 import { Canon } from './canon.js';
 import { Commits } from './commits.js';
 import { DurableLogs } from './durable-logs.js';
@@ -74,6 +76,7 @@ export function createCheckers(excuses: (event: SimEvent) => readonly string[]):
     kv,
     new EventsComplete(books, () => world, fail),
     new ModelAgrees(fail),
+    new BoundedWork(fail),
     told,
   ]);
   const begin: Checker = {

@@ -3,8 +3,11 @@
  * caller, with one reply callback and one deadline. A `Share` is a consecutive range of a part's commands. A part that does not
  * fit into one log entry is divided into several shares.
  */
+
 import type { pb } from '../../../proto/index.js';
+import { decodeCommand } from '../../../store/tickets/commands/command.js';
 import type { Sender } from '../../../store/tickets/commands/command-entry.js';
+import { type Postponement, postponementOf } from '../../../store/tickets/entry-budget.js';
 import type { Reply } from '../../node-api.js';
 
 /** The sender of a batch of commands, with its deadline and its reply callback. */
@@ -17,9 +20,9 @@ export interface Requester extends Sender {
 }
 
 export class CommandPart {
-  /** The encoded commands, as received. Each is cleared once it has been proposed. */
-  readonly commands: (Uint8Array | undefined)[] = [];
-  /** The decoded and validated command if it is a purchase, otherwise undefined. */
+  /** The encoded commands, as received. */
+  readonly commands: Uint8Array[] = [];
+  /** The decoded and validated command if it is a purchase that has not been proposed, otherwise undefined. */
   readonly purchases: (pb.Command | undefined)[] = [];
   /** The expiry time of each command by its sender's clock, or 0 if it never expires. */
   readonly notAfterMs: number[] = [];
@@ -47,6 +50,8 @@ export class CommandPart {
   }
 }
 
+export type Postponed = Partial<Record<Postponement, CommandPart>>;
+
 /** The commands [from, to) of a part. Only the first call of `answer` or `fail` has an effect. */
 export class Share {
   readonly size: number;
@@ -65,11 +70,10 @@ export class Share {
   }
 
   /**
-   * Drops the references to the commands once a proposed log entry contains them, so that the garbage collector need not copy them
+   * Drops the references to the decoded commands once a proposed log entry contains them, so that the garbage collector need not copy them
    * while the entry is being replicated.
    */
   proposed(): void {
-    this.part.commands.fill(undefined, this.from, this.to);
     this.part.purchases.fill(undefined, this.from, this.to);
   }
 
@@ -79,19 +83,39 @@ export class Share {
    * @param at the position of this share's first result in `answers`
    * @param stale builds the failure for a command that did not run, because a split had moved its key to another group before the
    *   entry was applied
+   * @returns the commands that the entry has postponed, which have no result yet
    */
-  answer(answers: readonly pb.Answer[], at: number, stale: () => pb.Failure.$Properties): void {
-    if (!this.#open) return;
+  answer(
+    answers: readonly pb.Answer[],
+    at: number,
+    stale: () => pb.Failure.$Properties,
+  ): Postponed | undefined {
+    if (!this.#open) return undefined;
     this.#open = false;
     const outcomes: pb.Outcome.$Properties[] = [];
+    let postponed: Postponed | undefined;
     for (let i = this.from; i < this.to; i += 1) {
       const answer = answers[at + i - this.from];
       const sequence = this.part.sequences[i] ?? 0;
       if (answer === undefined) outcomes.push({ sequence, failure: NO_ANSWER });
       else if (answer.refusal?.reason === 'EPOCH_STALE') outcomes.push({ sequence, failure: stale() });
-      else outcomes.push({ sequence, answer });
+      else {
+        const cause = postponementOf(answer);
+        if (cause === undefined) outcomes.push({ sequence, answer });
+        else {
+          postponed ??= {};
+          postponed[cause] ??= new CommandPart(this.part.requester);
+          this.#copy(i, postponed[cause]);
+        }
+      }
     }
-    this.part.requester.reply(outcomes);
+    if (outcomes.length > 0) this.part.requester.reply(outcomes);
+    return postponed;
+  }
+
+  #copy(at: number, to: CommandPart): void {
+    const { commands, sequences, ids, maybeDone } = this.part;
+    to.add(commands[at]!, decodeCommand(commands[at]!), sequences[at]!, ids[at]!, maybeDone[at]!);
   }
 
   fail(failure: pb.Failure.$Properties): void {

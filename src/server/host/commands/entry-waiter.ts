@@ -1,7 +1,7 @@
 /** Waits for the outcome of a proposed log entry, and reports it to the callers whose commands the entry contains. */
 import type { pb } from '../../../proto/index.js';
 import type { Waiter } from '../replica/in-flight.js';
-import type { Share } from './command-parts.js';
+import type { Postponed, Share } from './command-parts.js';
 
 type Answer = pb.Answer;
 
@@ -16,15 +16,20 @@ export class EntryWaiter implements Waiter<Answer> {
     private readonly shares: readonly Share[],
     private readonly settled: (share: Share) => void,
     private readonly stale: () => pb.Failure.$Properties,
+    /** Gets the commands that have to be proposed again, and the number of all commands in the entry. */
+    private readonly postponed: (parts: readonly Postponed[], commands: number) => void,
   ) {}
 
   answered(answers: readonly Answer[]): void {
     let at = 0;
+    const postponed: Postponed[] = [];
     for (const share of this.shares) {
-      share.answer(answers, at, this.stale);
+      const left = share.answer(answers, at, this.stale);
+      if (left !== undefined) postponed.push(left);
       at += share.size;
       this.settled(share);
     }
+    this.postponed(postponed, at);
   }
 
   unknown(why: string): void {

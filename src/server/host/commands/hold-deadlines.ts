@@ -3,12 +3,14 @@
  * the leader of an idle group has to propose an entry for that purpose. One heap tracks the next deadline of every group, including
  * quiesced ones.
  */
+
 import type { GroupId } from '../../../raft/ids.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { canCommit } from '../replica/responding-voters.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './entry-waiter.js';
+import type { Proposals } from './proposals.js';
 import { appendRefusal, type SpaceView } from './space-check.js';
 import { pausing } from './waitlist-pause.js';
 
@@ -18,13 +20,21 @@ import { pausing } from './waitlist-pause.js';
  * wall clock could be an hour ahead.
  */
 const RETRY_MS = 1_000;
+/** The pause between two entries of due work, in which waiting commands are proposed. Their entries do due work too. */
+const PAUSE_MS = 2;
 
-export type ExpiringNode = Pick<NodeView, 'env' | 'host' | 'view' | 'floor'> & SpaceView;
+export type ExpiringNode = Pick<NodeView, 'env' | 'host' | 'view' | 'floor'> &
+  SpaceView & {
+    readonly registry: { tickets(group: GroupId): Pick<Proposals, 'replica' | 'size'> | undefined };
+  };
 
 export class HoldDeadlines {
   readonly #due = new DeadlineHeap();
   /** The groups that get an expiry entry even if no hold is known to be due, with the monotonic time at which to propose it. */
   readonly #ordered = new Map<GroupId, number>();
+
+  /** The groups whose due work continues without waiting for a tick. */
+  readonly #continuing = new Set<GroupId>();
 
   constructor(private readonly node: ExpiringNode) {}
 
@@ -54,7 +64,7 @@ export class HoldDeadlines {
     for (;;) {
       const group = this.#due.takeDue(wallMs);
       if (group === undefined) return;
-      if (!this.#ordered.has(group)) this.#expire(group, wallMs, nowMs);
+      if (!this.#ordered.has(group) && !this.#continuing.has(group)) this.#expire(group, wallMs, nowMs);
     }
   }
 
@@ -70,6 +80,23 @@ export class HoldDeadlines {
       !wait &&
       replica.propose(pausing(this.node.view, replica, replica.machine.expireEntry(wallMs)), NO_WAITER) ===
         'ok';
-    if (!proposed) this.#ordered.set(group, nowMs + RETRY_MS);
+    if (proposed) this.#continueSoon(group);
+    else this.#ordered.set(group, nowMs + RETRY_MS);
+  }
+
+  /** Proposes the next entry as soon as the group is idle, for as long as work is due. */
+  #continueSoon(group: GroupId): void {
+    const { clock } = this.node.env;
+    if (this.#continuing.has(group)) return;
+    this.#continuing.add(group);
+    clock.after(PAUSE_MS, () => {
+      this.#continuing.delete(group);
+      const hosted = this.node.registry.tickets(group);
+      const wallMs = Math.floor(clock.wallMs());
+      if (hosted?.replica.isLeader !== true || (hosted.replica.machine.nextDeadlineMs() ?? Infinity) > wallMs)
+        return;
+      if (hosted.replica.inFlight.unapplied > 0 || hosted.size > 0) this.#continueSoon(group);
+      else this.#expire(group, wallMs, clock.monotonicMs());
+    });
   }
 }

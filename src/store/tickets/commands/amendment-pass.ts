@@ -12,6 +12,7 @@
 import { fail } from '../../../env/invariant.js';
 import { expectedArrivalMs, hasArrived } from '../../../rules/trains/expected-times.js';
 import type { RowKey } from '../../state/bucket.js';
+import { postpone } from '../entry-budget.js';
 import { ENTRY_ADJUSTS_MAX, SUSPENSION_MESSAGES_MAX } from '../limits.js';
 import {
   adjustmentOf,
@@ -26,6 +27,7 @@ import { amendedOf, HELD, isLive, isWaiting, type Order, orderState, SOLD } from
 import { CHANGES, type ChangeKind } from '../orders/order-history.js';
 import { transitionFor } from '../orders/order-states.js';
 import { isSuspended, journeyOf } from '../orders/order-times.js';
+import type { Result } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
@@ -36,19 +38,24 @@ import { applyStep, changed, hasPrice, refundTickets } from './order-steps.js';
 
 /**
  * Expires the order if it is an overdue hold, and adjusts it if its run has a pass in progress. Every command on an order calls it.
- * An order that needs other seats must not get them out of turn, so the pass is continued until it has reached that order. That
- * costs at most as much as the preview of the amendment, and only once.
+ * An order that needs other seats must not get them out of turn. One command of each entry continues the pass by a step for that, which
+ * is enough on a small run. Below format 24, the pass continues until it has reached the order.
+ * @returns the postponement of the command, if the order still awaits its seats
  */
-export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
+export function catchUp(at: Applying, run: Run, record: OrderRecord): Result | undefined {
   expireHold(at, run, record);
-  if (!run.isAdjusting) return;
-  const awaitsSeats = (): boolean => stageOf(record.outcome.order, run.presentPlan) !== FREEING;
-  if (!awaitsSeats()) {
+  if (!run.isAdjusting) return undefined;
+  const awaitsSeats = (): boolean =>
+    run.passCursor !== undefined && stageOf(record.outcome.order, run.presentPlan) !== FREEING;
+  if (stageOf(record.outcome.order, run.presentPlan) === FREEING) {
     adjust(at, run, record);
-    return;
+    return undefined;
   }
-  while (run.passCursor !== undefined && awaitsSeats()) continuePass(at, run, ENTRY_ADJUSTS_MAX);
+  const { budget } = at.state;
+  while (awaitsSeats() && (!budget.isBounded || budget.claim('a step of a pass')))
+    continuePass(at, run, ENTRY_ADJUSTS_MAX);
   at.state.noteDue(run);
+  return awaitsSeats() ? postpone('run-busy') : undefined;
 }
 
 function adjust(at: Applying, run: Run, record: OrderRecord): void {
@@ -78,6 +85,7 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
   at.state.runs.touch(run);
   if (run.passCursor === undefined) {
     const { examined, cursor } = walk(
+      at,
       run,
       run.delayCursor ?? fail('a run has no pass'),
       ordersMax,
@@ -94,7 +102,7 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
     return examined;
   }
   const { presentPlan: plan, passStage: stage } = run;
-  const { examined, cursor } = walk(run, run.passCursor, ordersMax, (record) => {
+  const { examined, cursor } = walk(at, run, run.passCursor, ordersMax, (record) => {
     const { order } = record.outcome;
     expireHold(at, run, record);
     if (stageOf(order, plan) !== stage) return;
@@ -128,6 +136,7 @@ function assertSeated({ classes, presentPlan }: Run): void {
  * is the last row visited, or undefined if no row is left.
  */
 function walk(
+  { state }: Applying,
   run: Run,
   after: RowKey,
   ordersMax: number,
@@ -138,6 +147,7 @@ function walk(
   for (const { key, orders } of run.requests.orderRowsAfter(after)) {
     if (examined + orders.length > ordersMax) return { examined, cursor };
     examined += orders.length;
+    state.budget.charge(1);
     for (const record of orders) visit(record);
     cursor = key;
   }

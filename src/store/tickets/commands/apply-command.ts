@@ -11,12 +11,14 @@ import { fail } from '../../../env/invariant.js';
 import { bodyOf, COMMANDS, type CommandKind, commandPlainKey, kindOf } from '../../../proto/commands.js';
 import { pb } from '../../../proto/index.js';
 import { plainRequestRow, plainRouteKey, requestRow } from '../buckets.js';
+import { postpone } from '../entry-budget.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import { type Result, refuse, refuseForgotten, refuseLateId, refuseUnrecorded } from '../refusals.js';
 import { commandHash } from '../requests/command-hash.js';
 import { generatedExpiry, hasPassed } from '../requests/id-lifetime.js';
 import { keepUntil, lastNotAfterMs, type RequestRecord } from '../requests/request-record.js';
 import { refuseIfRetired, scheduleSweep } from '../runs/retirement.js';
+import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
 import type { DecodedCommand } from './command.js';
 import { HANDLERS } from './command-table.js';
@@ -31,6 +33,8 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const position = { group: at.group, index: at.index };
   if (command === undefined) return { position, ...refuseUnrecorded('INVALID_REQUEST') };
   const requestId = command.requestId;
+  if (at.state.budget.isSpent) return { requestId, position, ...postpone('entry-full') };
+  at.state.budget.charge(1);
   const kind = kindOf(command) ?? fail('a valid command has no body');
   const home = findHome(at, decoded, command);
   if (home === undefined) return { requestId, position, ...refuseUnrecorded('EPOCH_STALE') };
@@ -112,7 +116,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const isOrder = command.purchase && !answer.refusal; // the order itself is the record
   if (!command.getOutcome && !isOrder) recordAnswer(applying, records, answer);
   if (command.kvTxn) addPointers(applying, records, command.kvTxn);
-  if (home.kind === 'run') serveWaitlist(at, home.run);
+  if (home.kind === 'run') finishOn(at, home.run);
   return answer;
 }
 
@@ -198,6 +202,12 @@ function report<Kind extends CommandKind>(
   const apply = HANDLERS[kind].report;
   if (apply === undefined || home.kind !== 'run') fail(`a ${kind} command has no request id`);
   const result = apply(at, caller, home.run, bodyOf(command, kind));
-  serveWaitlist(at, home.run);
+  finishOn(at, home.run);
   return result;
+}
+
+/** The run is charged last, because the command may have published it. */
+function finishOn(at: Applying, run: Run): void {
+  serveWaitlist(at, run);
+  at.state.chargeRun(run);
 }

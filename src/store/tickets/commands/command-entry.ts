@@ -11,7 +11,7 @@ import { toLatin1 } from '../../latin1.js';
 import { runBucket } from '../buckets.js';
 import { rulesOf } from '../entry-rules.js';
 import { fitToFormat } from '../legacy/command-formats.js';
-import { CALLER_LENGTH_MAX } from '../limits.js';
+import { CALLER_LENGTH_MAX, ENTRY_ROWS_MAX } from '../limits.js';
 import { type CommandHash, commandHash } from '../requests/command-hash.js';
 import { commandProblem, type DecodedCommand } from './command.js';
 import { PurchaseColumns, readPurchases } from './purchase-columns.js';
@@ -80,6 +80,7 @@ export class CommandEntry {
     readonly nameDigest: boolean;
     /** Whether orders record their changes so that buyers can be notified. */
     readonly notes?: boolean;
+    readonly rowsMax?: number;
   }): Uint8Array {
     const { format, rangeVersion } = this;
     const commands = this.#commands;
@@ -98,6 +99,8 @@ export interface DecodedEntry {
   readonly nameDigest: boolean;
   readonly notes: boolean;
   readonly pausesWaitlists: boolean;
+  /** The allowance of the commands in the entry's budget. */
+  readonly rowsMax: number;
   readonly migrateKeys: boolean;
   /** Present if the entry sweeps the key tree. `dropFrom` is empty, or the tree key from which it drops tombstones early. */
   readonly sweep: { readonly dropFrom: string } | undefined;
@@ -119,6 +122,7 @@ export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
       nameDigest,
       notes,
       pausesWaitlists: entry.pausesWaitlists,
+      rowsMax: Math.min(entry.rowsMax || ENTRY_ROWS_MAX, ENTRY_ROWS_MAX),
       migrateKeys,
       sweep:
         entry.sweepKeys && rulesOf(format).sweepsKeys

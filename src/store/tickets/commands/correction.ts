@@ -25,7 +25,8 @@ import { seatsFor } from './purchase-choices.js';
 export function holdToCorrect(at: ApplyingCommand, run: Run, orderId: string): OrderRecord | Result {
   const record = run.requests.get(requestRow(at.caller, orderId));
   if (!isOrder(record)) return refuse('ORDER_NOT_FOUND');
-  catchUp(at, run, record);
+  const postponed = catchUp(at, run, record);
+  if (postponed !== undefined) return postponed;
   const { order } = record.outcome;
   const step = transitionFor(order, orderState(order), 'Cancel');
   if (typeof step === 'string') return refuse(step);

@@ -2,7 +2,6 @@
  * The scheduled work that every log entry does before its commands. It expires plain keys, holds and timed seat blocks, adjusts orders to
  * amendments, and deletes the rows of retired (archived) runs.
  */
-import { fail } from '../../../env/invariant.js';
 import {
   ENTRY_ADJUSTS_MAX,
   ENTRY_DUE_RUNS_MAX,
@@ -10,52 +9,42 @@ import {
   ENTRY_ROW_DELETES_MAX,
 } from '../limits.js';
 import { clearRows } from '../runs/retirement.js';
+import type { Run } from '../runs/run.js';
 import { continuePass } from './amendment-pass.js';
 import type { Applying } from './applying.js';
-import { expireHold } from './holds.js';
+import { visitByDeadline } from './due-by-deadline.js';
+import { endOverdue } from './holds.js';
 import { serveWaitlist } from './links/waiting.js';
 
 /**
- * Visits the runs that have work due, in the order of (deadline, run), and expires their holds in the order of (deadline, id).
- * One log entry handles a limited number of runs, holds and order adjustments. If work is left, `nextDeadlineMs` stays in the
- * past, which makes the leader propose another entry.
+ * Gives a turn to each of the runs that have been due for longest. They share the entry's limits equally, and a run with work left goes
+ * to the back. `nextDeadlineMs` then stays in the past, which makes the leader propose another entry.
  */
 export function doDueWork(at: Applying): void {
   const { state } = at;
   state.keys.expireDue(at.nowMs);
   if ((state.dueRuns.first()?.atMs ?? Infinity) > at.nowMs) return;
-  const visited = new Set<string>();
-  let adjustsLeft = ENTRY_ADJUSTS_MAX;
-  let deletesLeft = ENTRY_ROW_DELETES_MAX;
-  for (let left = ENTRY_EXPIRES_MAX; left > 0; left -= 1) {
-    const due = state.dueRuns.first();
-    if (due === undefined || due.atMs > at.nowMs) return;
-    const isFirstVisit = !visited.has(due.key);
-    visited.add(due.key);
-    if (visited.size > ENTRY_DUE_RUNS_MAX) return;
-    const run = state.runs.get(due.key);
-    if (run.plan === undefined) {
-      deletesLeft -= clearRows(state, run, deletesLeft);
-      continue;
-    }
-    if (run.hasPass && isFirstVisit) {
-      if (adjustsLeft > 0) adjustsLeft -= continuePass(at, run, adjustsLeft);
-      serveWaitlist(at, run);
-      state.noteDue(run);
-      continue;
-    }
-    const block = run.blocks.nextToEnd;
-    if (block !== undefined && block.untilMs <= at.nowMs) {
-      left -= block.seats.length; // releasing a seat costs about as much as expiring a hold
-      run.blocks.end(block);
-      state.runChanged(run);
-      serveWaitlist(at, run);
-      state.noteDue(run);
-      continue;
-    }
-    const hold = run.requests.firstHold();
-    if (hold === undefined && block === undefined) fail('a run without holds or timed blocks is due');
-    if (hold === undefined || !expireHold(at, run, hold)) state.noteDue(run); // the group's time was set back
-    serveWaitlist(at, run);
+  if (!state.rules.boundsWork) {
+    visitByDeadline(at);
+    return;
   }
+  const due = state.dueRuns.dueBy(at.nowMs, ENTRY_DUE_RUNS_MAX);
+  for (const bucket of due) {
+    takeTurn(at, state.runs.get(bucket), due.length);
+    if (state.budget.isSpent) return;
+  }
+}
+
+function takeTurn(at: Applying, run: Run, shares: number): void {
+  const { state } = at;
+  const share = (limit: number): number => Math.ceil(limit / shares);
+  if (run.plan === undefined) {
+    state.budget.charge(clearRows(state, run, share(ENTRY_ROW_DELETES_MAX)));
+    return;
+  }
+  state.chargeRun(run);
+  if (run.hasPass) continuePass(at, run, share(ENTRY_ADJUSTS_MAX));
+  endOverdue(at, run, share(ENTRY_EXPIRES_MAX));
+  serveWaitlist(at, run);
+  state.endTurn(run);
 }

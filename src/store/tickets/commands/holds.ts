@@ -1,5 +1,6 @@
 /** Expires holds. Expiry uses the time in the log entry and never a local clock, so all replicas agree, and no hold expires early. */
 
+import { fail } from '../../../env/invariant.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
 import { OPEN } from '../orders/money.js';
 import { HELD, heldUntilMs, isWaiting } from '../orders/order.js';
@@ -23,4 +24,27 @@ export function expireHold(at: Applying, run: Run, record: OrderRecord): boolean
   const step = stepFor(order, HELD, isUnservedChoice ? 'Unpaid' : 'the time is over');
   applyStep(at, run, record, step, refundPrepayment(order, at.nowMs));
   return order.states[0] !== HELD;
+}
+
+/** Whether a hold or a timed block of the run has passed its deadline. */
+export function hasOverdue({ nowMs }: Applying, run: Run): boolean {
+  const hold = run.requests.firstHold();
+  const holdMs = hold === undefined ? Infinity : heldUntilMs(hold.outcome.order);
+  return Math.min(holdMs, run.blocks.nextToEnd?.untilMs ?? Infinity) <= nowMs;
+}
+
+/**
+ * Ends the run's overdue blocks, and then its overdue holds in the order of their deadlines.
+ * @param max how many holds it may end. Each seat of a block counts as one, because releasing it costs about as much.
+ */
+export function endOverdue(at: Applying, run: Run, max: number): void {
+  for (let left = max; left > 0 && hasOverdue(at, run); left -= 1) {
+    const block = run.blocks.nextToEnd;
+    if (block !== undefined && block.untilMs <= at.nowMs) {
+      left -= block.seats.length;
+      run.blocks.end(block);
+      at.state.runChanged(run);
+    } else expireHold(at, run, run.requests.firstHold() ?? fail('a run has no overdue hold'));
+  }
+  at.state.noteDue(run);
 }

@@ -90,7 +90,8 @@ export function notePaid(at: Applying, run: Run, record: OrderRecord, paid: pb.P
   const { order } = record.outcome;
   const { payment, amount, currency } = paid;
   const replaced = exchangedOrder(at, run, record.caller, order);
-  if (replaced !== undefined) catchUp(at, run, replaced);
+  const postponed = replaced && catchUp(at, run, replaced);
+  if (postponed !== undefined) return postponed;
   const money = order.money ?? priceOf(currency, []);
   const shares = legShares(order);
   const surplus = amount - receivedBy(money, payment, currency, shares);

@@ -32,8 +32,7 @@ export function findOrder(
   if (run.plan === undefined) return runNotFound(at, run);
   const record = run.requests.get(requestRow(caller, ref?.orderId ?? ''));
   if (!isOrder(record)) return refuse('ORDER_NOT_FOUND');
-  catchUp(at, run, record);
-  return record;
+  return catchUp(at, run, record) ?? record;
 }
 
 export const isRecord = (found: OrderRecord | Result): found is OrderRecord => 'outcome' in found;

@@ -10,6 +10,8 @@ import { payerLink, usesLinks } from '../../../rules/orders/order-links.js';
 import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { hasChoices } from '../../../rules/orders/passenger-choices.js';
 import { ROW_LINKS } from '../../state/key-bytes.js';
+import { postpone } from '../entry-budget.js';
+import { ENTRY_EXPIRES_MAX } from '../limits.js';
 import { linkOf, replacedOrder } from '../orders/link.js';
 import { OPEN, priceOf } from '../orders/money.js';
 import { boughtUnder, choiceOf, describeOrder, HELD, isLive, type Order, SOLD } from '../orders/order.js';
@@ -32,11 +34,26 @@ import { companyOf } from '../seats/closest-seats.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { correctionSeatsFor, endCorrected, holdToCorrect } from './correction.js';
+import { endOverdue, hasOverdue } from './holds.js';
 import { exchangeCovered, exchangedOrder, exchangeSeatsFor } from './links/exchange.js';
 import { refuseWaiter, requestTransfer, serveWaitlist } from './links/waiting.js';
 import { seatsFor } from './purchase-choices.js';
 
+/** A purchase that finds no seats first ends the overdue holds and blocks of its run, which the due work may not have reached. */
 export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase): Result {
+  for (let ended = 0; ; ended += EXPIRES_PER_TRY) {
+    const result = tryPurchase(at, run, wanted);
+    const lacksSeats = result.refusal?.reason === 'SOLD_OUT' || result.refusal?.reason === 'SEAT_TAKEN';
+    if (!lacksSeats || !at.state.budget.isBounded || !hasOverdue(at, run)) return result;
+    if (ended >= ENTRY_EXPIRES_MAX) return postpone('run-busy');
+    endOverdue(at, run, EXPIRES_PER_TRY);
+  }
+}
+
+/** Ending this many holds costs about as much as a search for seats. */
+const EXPIRES_PER_TRY = 32;
+
+function tryPurchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase): Result {
   const { plan } = run;
   if (plan === undefined) return runNotFound(at, run);
   const refused = refusePlan(at.nowMs, run, plan, wanted);
@@ -48,7 +65,8 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase): Re
   const { class: className, fromStop, toStop } = wanted;
   const inventory = run.classes.get(className) ?? fail('the class was checked');
   const passengers = wanted.passengers.map(({ passengerId }) => passengerId);
-  serveWaitlist(at, run); // `refusePassengers` may have ended an order, whose seats go to waiters first
+  // `refusePassengers` may have ended an order, whose seats go to waiters first.
+  if (!serveWaitlist(at, run)) return postpone('run-busy');
   const replaced = exchangedOrder(at, run, at.caller, wanted);
   const exchange = replaced && exchangeSeatsFor(at, run, replaced.outcome.order, wanted);
   let seats = corrected
@@ -198,7 +216,8 @@ function refusePassengers(
   for (const { passengerId } of wanted.passengers) {
     for (const live of run.requests.liveOrdersOf(passengerId)) {
       if (live.key === corrected?.key) continue;
-      catchUp(at, run, live);
+      const postponed = catchUp(at, run, live);
+      if (postponed !== undefined) return postponed;
       if (live.outcome.order.states.some(isLive) && !isReplaced(at, run, live, wanted))
         return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId });
     }

@@ -199,6 +199,11 @@ export class KeyNode {
     return this.keys[at]!.length + this.values[at]!.length + (this.locks[at]?.length ?? 0);
   }
 
+  /** The size of the keys and values. */
+  get bytes(): number {
+    return this.#textBytes;
+  }
+
   weigh(): number {
     return NODE_BYTES + ENTRY_BYTES * this.keys.length + this.#textBytes;
   }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KEY_TREE_BUCKET } from '../../state/physical-key.js';
+import { EntryBudget } from '../entry-budget.js';
 import { MemoryBuckets } from '../testing/memory-buckets.js';
 import { newCache, rethrow } from '../testing/replica.js';
 import { KeyTree } from './key-tree.js';
@@ -18,7 +19,7 @@ class Tree {
     readonly low = LOW,
     readonly shortens = true,
   ) {
-    this.tree = new KeyTree(store, this.cache.owner(rethrow), low, () => shortens);
+    this.tree = new KeyTree(store, this.cache.owner(rethrow), new EntryBudget(), low, () => shortens);
   }
 
   reopened(): Tree {

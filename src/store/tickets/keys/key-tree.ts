@@ -27,6 +27,7 @@ import {
 import { PagedBucket } from '../../state/paged-bucket.js';
 import { componentEnd, KEY_TREE_BUCKET } from '../../state/physical-key.js';
 import type { CacheOwner } from '../../state/row-cache.js';
+import type { EntryBudget } from '../entry-budget.js';
 import {
   digestFromText,
   digestToText,
@@ -71,6 +72,7 @@ export class KeyTree {
   constructor(
     store: PagedStore,
     private readonly cache: CacheOwner,
+    private readonly budget: EntryBudget,
     low: string,
     private readonly shortens: () => boolean,
     bucket: BucketId = KEY_TREE_BUCKET,
@@ -91,6 +93,7 @@ export class KeyTree {
     let node = this.#root;
     while (node.level > 0) node = this.#child(node, node.childFor(key));
     this.#use(node);
+    this.#charge(node);
     const at = node.positionOf(key);
     return node.keys[at] === key ? node.entry(at) : undefined;
   }
@@ -147,6 +150,7 @@ export class KeyTree {
   firstWithExpiry(from: string, node = this.#root): TreeEntry | undefined {
     const isLeaf = node.level === 0;
     if (isLeaf) this.#use(node);
+    if (isLeaf) this.#charge(node);
     for (let at = isLeaf ? node.positionOf(from) : node.childFor(from); at < node.keys.length; at += 1) {
       if (node.expiresMs[at] === 0) continue;
       const found = isLeaf ? node.entry(at) : this.firstWithExpiry(from, this.#child(node, at));
@@ -176,6 +180,7 @@ export class KeyTree {
 
   /** See `TreeEntry` for the parameters. */
   set(key: string, value: string, sweepMs = 0, revision = 0, expiresMs = 0, lock = '', ttlMs = 0): void {
+    this.budget.charge(0, value.length + lock.length);
     this.#edit(key, (leaf) => {
       const at = leaf.positionOf(key);
       if (leaf.keys[at] !== key) leaf.insert(at, key, value);
@@ -235,6 +240,7 @@ export class KeyTree {
   #editBelow(node: KeyNode, key: string, edit: (leaf: KeyNode) => void): boolean {
     this.#markDirty(node);
     if (node.level === 0) {
+      this.#charge(node);
       edit(node);
       this.#use(node);
       return node.keys.length === 0;
@@ -251,6 +257,10 @@ export class KeyTree {
     this.#splitIfTooLarge(node, at, child);
     node.summarise(at, child);
     return isEmpty;
+  }
+
+  #charge(leaf: KeyNode): void {
+    if (this.budget.claim(leaf.low)) this.budget.charge(1, leaf.bytes);
   }
 
   #isInFirstLeaf(node: KeyNode, key: string): boolean {

@@ -17,6 +17,7 @@ import type { BucketId, PagedStore, Rows } from '../../state/bucket.js';
 import type { CutDigests } from '../../state/bucket-digest.js';
 import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
 import { PLAIN_BUCKETS, plainBucket, plainBucketNumber, plainBucketOf, plainRow } from '../buckets.js';
+import type { EntryBudget } from '../entry-budget.js';
 import { HashBucket } from '../legacy/hash-bucket.js';
 import {
   ENTRY_KEY_EXPIRES_MAX,
@@ -43,6 +44,7 @@ export interface PlainKeysParts {
   readonly store: PagedStore;
   readonly cache: CacheOwner;
   readonly revisions: Revisions;
+  readonly budget: EntryBudget;
   /** Whether the bucket must stay in memory, because a log entry needs it and is still waiting for other buckets to load. */
   isPinned(bucket: BucketId): boolean;
   /** Whether the key tree keeps its separators short. */
@@ -80,7 +82,13 @@ export class PlainKeys {
   /** Undefined until the migration begins. @throws StoreError DAMAGED */
   get tree(): KeyTree | undefined {
     if (this.#nextBucket !== undefined)
-      this.#tree ??= new KeyTree(this.parts.store, this.parts.cache, this.#low, this.parts.shortens);
+      this.#tree ??= new KeyTree(
+        this.parts.store,
+        this.parts.cache,
+        this.parts.budget,
+        this.#low,
+        this.parts.shortens,
+      );
     return this.#tree;
   }
 
@@ -171,11 +179,16 @@ export class PlainKeys {
   #restartNextTtls(nowMs: number): void {
     const tree = this.tree ?? fail('a group stores TTLs but has no key tree');
     this.#isRowDirty = true;
-    for (let left = ENTRY_KEY_EXPIRES_MAX; left > 0 && this.isRestartingTtls; left -= 1) {
+    for (let left = ENTRY_KEY_EXPIRES_MAX; left > 0 && this.isRestartingTtls; left = this.#afterStep(left)) {
       const entry = tree.firstWithExpiry(this.#restartFrom);
       if (entry !== undefined) restartTtls(tree, entry, nowMs);
       this.#restartFrom = entry === undefined ? '' : `${entry.key}\0`;
     }
+  }
+
+  /** Returns how many steps a loop may still take. */
+  #afterStep(left: number): number {
+    return this.parts.budget.isSpent ? 0 : left - 1;
   }
 
   /** Deletes the keys that are due, earliest first. If some are left, `nextExpiryMs` stays in the past. */
@@ -183,7 +196,7 @@ export class PlainKeys {
     if (this.isRestartingTtls) this.#restartNextTtls(nowMs);
     const { revisions } = this.parts;
     const tree = revisions.isCounting ? this.tree : undefined;
-    for (let left = ENTRY_KEY_EXPIRES_MAX; tree !== undefined && left > 0; left -= 1) {
+    for (let left = ENTRY_KEY_EXPIRES_MAX; tree !== undefined && left > 0; left = this.#afterStep(left)) {
       if ((this.nextExpiryMs ?? Infinity) > nowMs) return;
       deleteKey(tree, tree.firstToExpire(), revisions.next(nowMs), nowMs);
     }
@@ -195,7 +208,7 @@ export class PlainKeys {
    */
   sweep(nowMs: number, leaves: number): number {
     let forgottenMs = 0;
-    for (let left = leaves; left > 0; left -= 1) {
+    for (let left = leaves; left > 0; left = this.#afterStep(left)) {
       const swept = this.tree?.sweep(nowMs) ?? NOTHING_SWEPT;
       if (swept === NOTHING_SWEPT) break;
       forgottenMs = Math.max(forgottenMs, noteSwept(this.parts.revisions, swept));
@@ -230,6 +243,7 @@ export class PlainKeys {
     for (const { key, revision } of this.findTombstones(from, nowMs).found) {
       this.parts.revisions.noteRemoved(revision);
       this.tree?.delete(key);
+      if (this.parts.budget.isSpent) return;
     }
   }
 

@@ -15,6 +15,7 @@ import type { CutDigests } from '../../state/bucket-digest.js';
 import { REQUEST_TREE_BUCKET, requestTreePlace } from '../../state/physical-key.js';
 import type { CacheOwner } from '../../state/row-cache.js';
 import { rowComponents } from '../buckets.js';
+import type { EntryBudget } from '../entry-budget.js';
 import { encodeRecord, type RequestLog, type RequestRecord, recordOf } from '../requests/request-record.js';
 import { bytesOf } from './key-store.js';
 import { KeyTree } from './key-tree.js';
@@ -30,6 +31,7 @@ export class RequestTree {
   constructor(
     private readonly store: PagedStore,
     private readonly cache: CacheOwner,
+    private readonly budget: EntryBudget,
     rangeStart: string,
   ) {
     this.#low = requestTreePlace(rangeStart.charCodeAt(0) === SPACE_LINES ? rangeStart : '');
@@ -41,7 +43,14 @@ export class RequestTree {
   }
 
   #opened(): KeyTree {
-    this.#tree ??= new KeyTree(this.store, this.cache, this.#low, () => true, REQUEST_TREE_BUCKET);
+    this.#tree ??= new KeyTree(
+      this.store,
+      this.cache,
+      this.budget,
+      this.#low,
+      () => true,
+      REQUEST_TREE_BUCKET,
+    );
     return this.#tree;
   }
 

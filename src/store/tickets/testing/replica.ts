@@ -1,4 +1,5 @@
 /** A ticket state machine for tests, with its rows and log position. It is driven in the same way as on a real node. */
+
 import { pb } from '../../../proto/index.js';
 import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import type { BucketId, PagedStore } from '../../state/bucket.js';
@@ -6,6 +7,7 @@ import { RowCache } from '../../state/row-cache.js';
 import type { GroupRange } from '../../state/state-machine.js';
 import { runBucket } from '../buckets.js';
 import { commandProblem } from '../commands/command.js';
+import { postponementOf } from '../entry-budget.js';
 import type { Question } from '../reads/question.js';
 import type { Run } from '../runs/run.js';
 import { TicketMachine } from '../ticket-machine.js';
@@ -77,8 +79,11 @@ export class Replica {
     );
   }
 
+  /** Like a leader, it sends the commands again for which the entry had no budget left. */
   send(timeMs: number, ...sent: readonly Sent[]): readonly pb.Answer.$Properties[] {
-    return this.apply(encodeEntry(timeMs, sent, { notes: this.notes, format: this.format }));
+    const answers = this.apply(encodeEntry(timeMs, sent, { notes: this.notes, format: this.format }));
+    const ran = answers.findIndex((answer) => postponementOf(answer) === 'entry-full');
+    return ran < 0 ? answers : [...answers.slice(0, ran), ...this.send(timeMs, ...sent.slice(ran))];
   }
 
   /** Sends one command alone. */

@@ -2,10 +2,10 @@
 import { expect } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { AISLES_ENTRY_FORMAT, ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
-import { missingPreview, previewAmend } from '../reads/amendment-preview.js';
 import { searchQuestion } from '../reads/line-reads.js';
 import { getOrder, runQuestion } from '../reads/reads.js';
 import { amend, MINUTE, type PurchaseOptions, publish, purchase, RUN, report, T0 } from './commands.js';
+import { preview } from './preview.js';
 import { Replica } from './replica.js';
 import { reasonOf } from './sale.js';
 
@@ -62,9 +62,8 @@ export class Train {
       expect(this.replica.run().effects?.describe()).toEqual(effects);
   }
 
-  preview(command: pb.Amend.$Properties): pb.PreviewAmendResponse.$Properties {
-    this.replica.load(() => missingPreview(this.replica.machine, new pb.Amend(command)));
-    return previewAmend(this.replica.machine, new pb.Amend(command), this.nowMs, this.replica.format);
+  preview(command: pb.Amend.$Properties, between?: () => void): pb.PreviewAmendResponse.$Properties {
+    return preview(this.replica, command, this.nowMs, between);
   }
 
   get run(): pb.GetRunResponse {

@@ -50,14 +50,22 @@ export function refuseWhileMigrating({ state }: ApplyingCommand): Result | undef
   return { ...refuseWith('SERVER_BUSY', message), unrecorded: true };
 }
 
-/** Stops at the first key that the group does not own, because the group may have split since the sender listed the keys. */
+/**
+ * Stops at the first key that the group does not own, because the group may have split since the sender listed the keys. It also stops
+ * once the entry's budget is spent. The sender then sends the other keys again.
+ */
 export function kvDeletePage(at: ApplyingCommand, keys: KeyStore, page: pb.KvDeletePage): Result {
   const refused = refuseWhileMigrating(at);
   if (refused !== undefined) return refused;
   if (!(keys instanceof TreeStore)) fail('a group counts revisions but has no key tree');
   const listed = page.keys;
-  const foreign = listed.findIndex((key) => !at.state.owns(plainRouteKey(key)));
-  const owned = foreign < 0 ? listed : listed.slice(0, foreign);
+  const { budget } = at.state;
+  const end = listed.findIndex((key, position) => {
+    if (!at.state.owns(plainRouteKey(key)) || (position > 0 && budget.isSpent)) return true;
+    if (budget.isBounded) keys.entry(plainRow(key)); // Reading the key charges its leaf.
+    return false;
+  });
+  const owned = end < 0 ? listed : listed.slice(0, end);
   const deleted = keys.deleteAll([...new Set(owned)].map(plainRow));
   return { kv: { deleted, keysLeft: listed.length - owned.length, ...written(keys) } };
 }

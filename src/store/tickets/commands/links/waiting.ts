@@ -7,6 +7,7 @@ import { fail } from '../../../../env/invariant.js';
 import { pb } from '../../../../proto/index.js';
 import { payerLink, WAIT_CLOSES_BEFORE_MS, WAITERS_MAX } from '../../../../rules/orders/order-links.js';
 import { saleClosesMs } from '../../../../rules/trains/sale-window.js';
+import { STEP_WAITERS_MAX } from '../../limits.js';
 import { PAID, sumOf } from '../../orders/money.js';
 import { HELD, isQueued } from '../../orders/order.js';
 import { stepFor } from '../../orders/order-states.js';
@@ -42,20 +43,27 @@ export function refuseWaiter(nowMs: number, run: Run, wanted: pb.Purchase): Resu
 /**
  * Gives seats to every waiter that fits, paid ones first. It pauses whenever the sale does, which also lets the passengers whom an
  * amendment has displaced go first. It ignores the sale's opening time, because no log entry marks that moment.
+ * @returns false if more waiters fit than one step may serve. The due work then continues, and no purchase may run meanwhile.
  */
-export function serveWaitlist(at: Applying, run: Run): void {
-  if (run.waitlist.size > 0 && !at.pausesWaitlists) serveFitting(at, run);
+export function serveWaitlist(at: Applying, run: Run): boolean {
+  if (run.waitlist.size === 0 || at.pausesWaitlists || serveFitting(at, run)) return true;
+  at.state.setDue(run, Math.min(at.nowMs, at.state.dueRuns.get(run.bucket) ?? Infinity));
+  return false;
 }
 
-function serveFitting(at: Applying, run: Run): void {
+function serveFitting(at: Applying, run: Run): boolean {
   const { waitlist, presentPlan: plan, sale, skips } = run;
-  if (plan.cancelled || run.closed || run.suspension || (run.isAdjusting && run.hasDisplaced)) return;
+  if (plan.cancelled || run.closed || run.suspension || (run.isAdjusting && run.hasDisplaced)) return true;
   const fits = ({ className, fromStop, toStop, preferences }: Demand): boolean =>
     run.seatsLeft(className, run.classes.get(className)!, fromStop, toStop) >= preferences.length &&
     skippedEnd(skips, fromStop, toStop) === undefined &&
     at.nowMs < saleClosesMs(sale, plan.departureMs(fromStop));
   // Selling a quota's seat for a short journey frees the rest of that seat, so each round starts again at the first waiter.
-  while (waitlist.hasAny(fits)) serve(at, run, waitlist.first(fits)!);
+  for (let served = 0; waitlist.hasAny(fits); served += 1) {
+    if (served === STEP_WAITERS_MAX && at.state.budget.isBounded) return false;
+    serve(at, run, waitlist.first(fits)!);
+  }
+  return true;
 }
 
 /** Takes a waiter off the list: it gets seats, unless it is overdue or an amendment ends it. */

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../../proto/index.js';
 import { BLOCKS_MAX } from '../../limits.js';
-import { missingPreview, previewAmend } from '../../reads/amendment-preview.js';
 import { searchQuestion } from '../../reads/line-reads.js';
 import { runQuestion } from '../../reads/reads.js';
 import {
@@ -18,6 +17,7 @@ import {
   setBlock,
   T0,
 } from '../../testing/commands.js';
+import { preview } from '../../testing/preview.js';
 import { Replica } from '../../testing/replica.js';
 import { reasonOf } from '../../testing/sale.js';
 
@@ -80,10 +80,7 @@ describe('a block', () => {
       removeCoaches: [2],
       addCoaches: [{ number: 2, class: 'second', rows: 1, letters: 'BC' }],
     });
-    train.replica.load(() => missingPreview(train.replica.machine, new pb.Amend(change.amend ?? {})));
-    expect(
-      previewAmend(train.replica.machine, new pb.Amend(change.amend ?? {}), T0).effects?.reseated?.orders,
-    ).toBe(1);
+    expect(preview(train.replica, change.amend ?? {}, T0).effects?.reseated?.orders).toBe(1);
     expect(train.run.blocks[0]?.seats).toEqual(['2-1B', '2-2A']);
     train.send(change);
     train.replica.send(T0 + 1);

@@ -36,12 +36,14 @@ export function setBlock(at: Applying, run: Run, command: pb.SetBlock): Result {
   if (command.release) {
     if (known === undefined)
       return refuseWith('BLOCK_NOT_FOUND', `the run has no block ${name}`, { block: name });
+    at.state.chargeChanges(run, known.seats.length);
     run.blocks.end(known);
   } else {
     if (known !== undefined)
       return refuseWith('BLOCK_EXISTS', `the run already has a block ${name}`, { block: name });
     const block = newBlock(run, command, at.nowMs);
     if (!('seats' in block)) return block;
+    at.state.chargeChanges(run, block.seats.length);
     run.blocks.add(block);
   }
   at.state.noteDue(run);

@@ -1,0 +1,153 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { pb } from '../../proto/index.js';
+import { LEVEL_32_ENTRY_FORMAT } from '../../proto/versions.js';
+import { postponementOf } from './entry-budget.js';
+import {
+  amend,
+  follow,
+  LARGE_TRAIN,
+  MINUTE,
+  publish,
+  purchase,
+  RUN,
+  setBlock,
+  T0,
+} from './testing/commands.js';
+import { KeyGroup, put } from './testing/key-group.js';
+import { wait } from './testing/linked-orders.js';
+import { encodeEntry, type Replica } from './testing/replica.js';
+import { Train } from './testing/train.js';
+
+const MIB = 2 ** 20;
+const times = <T>(length: number, make: (at: number) => T): T[] =>
+  Array.from({ length }, (_, at) => make(at));
+const coaches = (count: number, rows: number) =>
+  LARGE_TRAIN.slice(0, count).map((coach) => ({ ...coach, rows }));
+
+/** Applies one entry, and measures the rows that the store gets for it. */
+function applyOne(replica: Replica, timeMs: number, commands: readonly pb.Command.$Properties[]) {
+  replica.checkpoint();
+  const writes = vi.spyOn(replica.store, 'write');
+  const sent = commands.map((command, at) => ({
+    command: { requestId: `one-${at}`, ...command, notAfterMs: timeMs + MINUTE },
+  }));
+  const answers = replica.apply(encodeEntry(timeMs, sent, { format: replica.format, notes: replica.notes }));
+  replica.checkpoint();
+  const bytes = writes.mock.calls.reduce((sum, [, , value]) => sum + (value?.length ?? 0), 0);
+  writes.mockRestore();
+  return { answers, bytes, postponed: answers.map(postponementOf).filter(Boolean) };
+}
+
+describe('an entry on large keys', () => {
+  const keys = times(300, (at) => `k${at}`);
+  function largeKeys(format?: number): KeyGroup {
+    const group = new KeyGroup();
+    if (format !== undefined) group.replica.format = format;
+    group.send(...keys.map((key) => ({ kvTxn: { success: [put(key, 'x'.repeat(60_000), MINUTE)] } })));
+    return group;
+  }
+  const renewals = keys.map((key) => ({ kvTxn: { success: [{ key, renew: { ttlMs: 2 * MINUTE } }] } }));
+
+  it('postpones the renewals beyond its budget, which stay free to run', () => {
+    const group = largeKeys();
+    const { bytes, postponed } = applyOne(group.replica, T0, renewals);
+    expect(bytes).toBeGreaterThan(MIB);
+    expect(bytes).toBeLessThan(8 * MIB);
+    expect(new Set(postponed)).toEqual(new Set(['entry-full']));
+    const renewed = () => keys.filter((key) => group.read(key)?.expiresMs === T0 + 2 * MINUTE).length;
+    expect(renewed()).toBe(keys.length - postponed.length);
+    for (let entry = 0; entry < 5; entry += 1) applyOne(group.replica, T0, renewals);
+    expect(renewed()).toBeGreaterThan(keys.length - postponed.length);
+  });
+
+  it('runs them all below format 24', () => {
+    expect(applyOne(largeKeys(LEVEL_32_ENTRY_FORMAT).replica, T0, renewals).postponed).toEqual([]);
+  });
+
+  it('deletes a part of a page, and says how many keys are left', () => {
+    const group = largeKeys();
+    const [answer] = applyOne(group.replica, T0, [{ kvDeletePage: { keys } }]).answers;
+    expect(answer?.kv?.keysLeft).toBeGreaterThan(0);
+    expect(keys.filter((key) => group.read(key))).toEqual(keys.slice(-Number(answer?.kv?.keysLeft)));
+  });
+
+  it('leaves the expiries beyond its budget to the next ones', () => {
+    const group = largeKeys();
+    group.tickAt(T0 + MINUTE);
+    expect(keys.filter((key) => group.read(key)).length).toBeGreaterThan(200);
+    while (group.replica.machine.nextDeadlineMs() !== undefined) group.tickAt(T0 + MINUTE);
+    expect(keys.filter((key) => group.read(key))).toEqual([]);
+  });
+});
+
+describe('an amendment of a large run', () => {
+  function soldOut(): Train {
+    const train = new Train({ coaches: coaches(2, 150) });
+    train.send(...times(1_400, (at) => purchase({}, { requestId: `o${at}` })));
+    return train;
+  }
+  const shorter = { run: RUN, baseVersion: 1, reason: 'fault', removeCoaches: [2], sinceMs: T0 };
+
+  it('makes the refund of a displaced order wait for the pass, and lets other commands run', () => {
+    const train = soldOut();
+    train.send(amend(shorter));
+    const commands = [follow('refund', 'o1399', { requestId: 'displaced' }), follow('refund', 'o0')];
+    const { answers } = applyOne(train.replica, T0, commands);
+    expect(answers.map(postponementOf)).toEqual(['run-busy', undefined]);
+    while (train.run.adjusting) train.tick();
+    expect(train.send(commands[0]!)).toBe('ALREADY_REFUNDED');
+  });
+
+  it('is previewed as of one moment, although orders change between its slices', () => {
+    const train = soldOut();
+    let slices = 0;
+    const previewed = train.preview(shorter, () => {
+      slices += 1;
+      if (slices === 1) train.send(follow('refund', 'o0'), follow('refund', 'o1399'));
+      else if (slices === 3) train.send(follow('refund', 'o1398'));
+    });
+    expect(slices).toBeGreaterThan(5);
+    expect(previewed.effects).toMatchObject({ reseated: { orders: 1 }, withdrawn: { orders: 648 } });
+  });
+});
+
+describe('overdue holds', () => {
+  const OTHER = { ...RUN, train: 'G3' };
+  const holds = (count: number, options = {}) => times(count, () => purchase({ holdMs: MINUTE, ...options }));
+
+  it('of a small run end at once, although a larger run has older ones', () => {
+    const train = new Train({ coaches: coaches(1, 200) });
+    train.send(publish({ run: OTHER, coaches: coaches(1, 1) }), ...holds(1_000));
+    train.send(...holds(5, { run: OTHER, holdMs: MINUTE + 1 }));
+    applyOne(train.replica, T0 + 2 * MINUTE, []);
+    expect(train.replica.run(OTHER).requests.firstHold()).toBeUndefined();
+    expect(train.replica.run().requests.firstHold()).toBeDefined();
+  });
+
+  it('are ended by a purchase that needs their seats, or it waits without a record', () => {
+    const train = new Train({ coaches: coaches(1, 200) });
+    train.send(...holds(1_000, { to: 1 }));
+    train.send(...holds(1_000, { from: 1, holdMs: MINUTE + 1 }));
+    const buy = { ...purchase({ from: 1 }), requestId: 'mine' };
+    const tries = times(3, (at) => applyOne(train.replica, T0 + 2 * MINUTE + at, [buy]).answers[0]!);
+    expect(tries.map((answer) => postponementOf(answer) ?? answer.order?.state)).toEqual([
+      'run-busy',
+      'sold',
+      'sold',
+    ]);
+  });
+});
+
+it('a long waitlist is served over several entries, and no purchase overtakes it', () => {
+  const train = new Train({ coaches: coaches(1, 50) });
+  train.send(setBlock({ name: 'all', class: 'second', fromStop: 0, toStop: 3 }, { count: 250 }));
+  train.send(...times(200, (at) => wait(`w${at}`)));
+  const { postponed } = applyOne(train.replica, T0, [
+    setBlock({ name: 'all' }, { release: true }),
+    purchase(),
+  ]);
+  expect(postponed).toEqual(['run-busy']);
+  expect(train.replica.run().waitlist.size).toBeGreaterThan(0);
+  train.tick();
+  expect([train.nowMs, train.replica.run().waitlist.size]).toEqual([T0, 0]);
+});
