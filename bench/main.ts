@@ -11,6 +11,7 @@ const BENCHMARKS: Readonly<Record<string, string>> = {
   overload: 'what a cluster does when more is asked of it than it can',
   opening: 'the first seconds of a sale against the warm rate, after a start and after idle minutes',
   neighbours: 'what a flood on one train costs the other lines of its group',
+  turns: 'the longest turn of the event loop for each command and read, on the largest run and keys',
   failover: 'how long a line sells nothing when its leader is killed',
   sale: 'purchases a second of three nodes, in processes of their own',
   query: 'queries a second, likewise',
