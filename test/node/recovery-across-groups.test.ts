@@ -189,7 +189,12 @@ describe('a recovered group', () => {
       app.cluster.endLoss(survivor.id, { group: child, recoveryEpoch: 0, reconciled: true }),
     );
     await cluster.finish(
-      app.cluster.endLoss(survivor.id, { group: parent, recoveryEpoch: 1, reconciled: false }),
+      app.cluster.endLoss(survivor.id, {
+        group: parent,
+        recoveryEpoch: 1,
+        reconciled: false,
+        singleCopy: true,
+      }),
     );
     expect(await stopped()).toEqual([child]);
   });

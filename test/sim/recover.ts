@@ -97,13 +97,13 @@ export async function apply(cluster: Cluster, plan: RecoveryPlan): Promise<numbe
   return changed;
 }
 
-/** Ends the stops of sales at the nodes, as `railkv payments resume-sales` does. It first gives a takeover time to be applied. */
+/** Ends the stops of sales at the nodes, as `railkv payments resume-sales --single-copy` does. It first gives a takeover time to be applied. */
 export async function resumeSales(cluster: Cluster): Promise<void> {
   await cluster.run(1_000);
   const client = await connect(cluster, 'operator');
   const clock = new NodeClock(cluster.time);
   const pause = (ms: number) => sleep(clock, ms);
-  await cluster.finish(resumeRecovered(client, { now: () => clock.wallMs(), pause }));
+  await cluster.finish(resumeRecovered(client, { now: () => clock.wallMs(), pause }, true));
   if (cluster.live().some(({ running }) => running.core.view.salesStopped))
     await cluster.finish(liftSalesStop(client, 'the lost tickets are entered', pause));
   await cluster.finish(client.close());
