@@ -2,7 +2,7 @@
 
 /** Options that every call accepts. */
 export interface CallOptions {
-  /** The time limit for the whole call, including retries, in milliseconds. Defaults to 10,000 for commands and 5,000 for reads. */
+  /** The time limit for the whole call, including retries, in milliseconds. Defaults to 10,000 for commands, 5,000 for reads and 20,000 for previews. */
   readonly timeoutMs?: number;
   /**
    * Cancels the call. A read rejects with the signal's reason, and so does a command that certainly did not run. A command that

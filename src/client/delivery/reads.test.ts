@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { plainKey, SPACE_PLAIN } from '../../proto/keys.js';
-import { KV } from '../../proto/services.js';
+import { KV, TICKETS } from '../../proto/services.js';
 import { addressOf, NODES } from '../testing/fake-cluster.js';
 import { type TestClient, testClient } from '../testing/test-client.js';
 
@@ -261,4 +261,17 @@ describe('the route from a split is looked up again', () => {
       3,
     );
   });
+});
+
+test('a preview gives one node ten seconds, because another attempt would begin again', async () => {
+  const { cluster, railkv, clock } = await testClient();
+  cluster.addLine('jinghu', 2, 'n1');
+  cluster.answer(TICKETS.previewAmend, () => 'silence' as never);
+  const run = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
+  railkv.tickets.previewCancelRun({ run, reason: 'Storm' }).catch(() => {});
+  const attempts = () => cluster.calls.filter(({ path }) => path === TICKETS.previewAmend.path).length;
+  await clock.advance(9_000);
+  expect(attempts()).toBe(1);
+  await clock.advance(2_000);
+  expect(attempts()).toBe(2);
 });

@@ -1,12 +1,12 @@
 /** Reads from one group at the requested consistency level, choosing a replica that can serve it. */
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import type { Method } from '../../proto/services.js';
+import { type Method, TICKETS } from '../../proto/services.js';
 import type { AsOf, ReadLevel } from '../call-options.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
-import { callWithRetries } from '../retry/retrying.js';
+import { attemptMsWithin, callWithRetries } from '../retry/retrying.js';
 import type { Route } from '../routing/cluster-types.js';
 import type { Located, Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
@@ -101,7 +101,8 @@ export class Reads {
   ): Promise<Answered<DR>> {
     let attempts = 0;
     const answered = await callWithRetries<Answered<DR>>(this.context, deadline, {
-      attemptTimeoutMs: ATTEMPT_MS,
+      // A preview reads every order of a run, and a further attempt would begin again.
+      attemptTimeoutMs: path === TICKETS.previewAmend.path ? attemptMsWithin(deadline, Infinity) : ATTEMPT_MS,
       choose: async (tried) => {
         const located = await this.router.located(key, deadline);
         const { route } = located;

@@ -39,6 +39,9 @@ import { TicketSales } from './ticket-sales.js';
 /** A registration waits for new groups to be created and to elect their leaders. */
 const REGISTRATION_TIMEOUT_MS = 30_000;
 
+/** The default timeout of a preview, which takes seconds on the largest run. */
+const PREVIEW_TIMEOUT_MS = 20_000;
+
 export class Tickets extends TicketSales {
   readonly #planStations = new PlanStations(this);
 
@@ -364,7 +367,10 @@ export class Tickets extends TicketSales {
     const { response } = await this.reads.at(
       runKey(run.line, run.train, run.date),
       options.read ?? 'linearizable',
-      this.context.readDeadline(options),
+      this.context.readDeadline({
+        ...options,
+        timeoutMs: options.timeoutMs ?? Math.max(PREVIEW_TIMEOUT_MS, this.context.readTimeoutMs),
+      }),
       TICKETS.previewAmend,
       (read) => ({ ...read, amend }),
     );
