@@ -1,5 +1,5 @@
 /** Tests how an order service maintains the record of which railway lines have fares, on three whole nodes. */
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import type { FareTable } from '../../src/railway/fares/fare-table.js';
@@ -75,6 +75,14 @@ it.each([
     expect(await record()).toEqual({ jinghu: fares, branch: undefined });
   },
 );
+
+it('leaves a free line free, and stops writing, although the fares may have mistyped its name', async () => {
+  await cluster.finish(client.tickets.recordFares({ free: ['jinghu'] }));
+  const running = recorder({ ...TABLE, pairs: TABLE.pairs.map((pair) => ({ ...pair, line: 'jinghuu' })) });
+  const writes = vi.spyOn(client.tickets, 'recordFares');
+  for (let times = 0; times < 3; times += 1) await cluster.finish(running.record());
+  expect([await record(), writes.mock.calls.length]).toEqual([{ jinghu: undefined, branch: undefined }, 1]);
+});
 
 it('follows new lines, and corrects the report of a process that failed to start', async () => {
   const running = recorder(TABLE);

@@ -1,10 +1,11 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from '@commander-js/extra-typings';
-import type { Cluster, Line } from '../../client/index.js';
+import { type Cluster, type Line, RailkvError } from '../../client/index.js';
 import { tryServices } from '../../health/processes/outbox.js';
 import { askServices, isMissing } from '../../health/processes/services.js';
 import { SALES_MODES, type SalesMode, salesToWire } from '../../proto/placement-names.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import { needsNewLevel } from '../../rules/cluster/level-hold.js';
 import { OPEN_MODE_KEY } from '../../rules/cluster/open-mode.js';
 import { agencyOf } from '../../rules/orders/sellers.js';
 import { lineNamed } from '../../rules/trains/named-lines.js';
@@ -121,6 +122,9 @@ async function change(
   const both = free.find((line) => notFree.includes(line));
   if (both !== undefined)
     throw new UsageError(`--free and --not-free both name line ${both}`, 'omit one of them');
+  // A node of the previous release would ignore the declaration.
+  if (free.length > 0 && level < LEVEL_OF.safeSales)
+    throw new RailkvError('VERSION_TOO_OLD', needsNewLevel('declaring a line free'));
   // The mode comes last, so that an agency cannot buy between the change of the mode and that of the list.
   if (forget.length + free.length + notFree.length > 0)
     await client.tickets.recordFares({ forget, free, notFree }, call);

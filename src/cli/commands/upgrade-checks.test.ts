@@ -8,13 +8,14 @@ import { runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../testing/samples.js';
 
 /** Runs the doctor against a cluster at this level, with a cluster file that has this text. */
-async function doctor(clusterLevel: number, text: string, ...more: string[]) {
+async function doctor(clusterLevel: number, text: string, more: string[] = [], services: string[] = []) {
   const config = join(temporaryFolder(), 'cluster.yaml');
   writeFileSync(config, text);
   const levels = { level: clusterLevel, clusterLevel };
   return await runWith(['doctor', '--recheck', '0', '--cluster', 'a:1', '--config', config, ...more], {
     cluster: {
-      describe: async () => sampleCluster,
+      describe: async () => ({ ...sampleCluster, services }),
+      serviceStatus: async () => ({ services: ['notifications'], faults: [] }) as never,
       routes: async () => [],
       nodeStatus: async (id: string) => sampleNode(id, [sampleGroup(0, Number(id.slice(1)) as 1, 1)], levels),
     },
@@ -38,6 +39,14 @@ describe('railkv doctor before an upgrade', () => {
   });
 
   it.each([
+    ['cluster: { name: main }', ['default-notify']],
+    ['cluster: { sales: open }', []],
+  ])('with a notification service and the file %j, names %j', async (text, ids) => {
+    const { stdout } = await doctor(FLOOR_LEVEL, text, ['-o', 'json'], ['services:7401']);
+    expect(JSON.parse(stdout).upgrade).toMatchObject(ids.map((id) => ({ id })));
+  });
+
+  it.each([
     [FLOOR_LEVEL, PRESENT, []],
     [FLOOR_LEVEL, 'cluster: { sales: told }', ['has sales: told']],
     [
@@ -45,13 +54,15 @@ describe('railkv doctor before an upgrade', () => {
       'limits: { answers: 1MiB, checkpointsAtOnce: 1 }',
       ['checkpointsAtOnce and limits.answers'],
     ],
-    [FLOOR_LEVEL, 'limits: {', ['could not be ruled out', 'could not be ruled out']],
+    [FLOOR_LEVEL, 'limits: {', Array(3).fill('could not be ruled out')],
+    [FLOOR_LEVEL, 'services: { payments: { stripe: {} } }', ['no services.chargebacks']],
+    [FLOOR_LEVEL, 'services: { payments: { stripe: {} }, chargebacks: keep-tickets }', []],
     [FLOOR_LEVEL, 'services: { mail: { from: A @ B <a@b.example> } }', ['every e-mail fails']],
     [VERSIONS.level, 'cluster: { sales: told }', []],
   ])(
     'at level %i, and with the file %j, names only the breaks that have evidence',
     async (level, text, facts) => {
-      const { stdout } = await doctor(level, text, '-o', 'json');
+      const { stdout } = await doctor(level, text, ['-o', 'json']);
       expect(JSON.parse(stdout).upgrade).toMatchObject(
         facts.map((fact) => ({ because: expect.stringContaining(fact) })),
       );

@@ -75,8 +75,10 @@ export class FareRecorder {
     const names = await TimetableNames.lookUp(table, this.tickets, call);
     const covered = coveredLines(table, names);
     const inDoubt = this.fares.isSample ? new Set<string>() : linesInDoubt(table, names);
-    const isWrong = ({ line, fares }: Line): boolean =>
-      covered.has(line) ? fares !== 'recorded' : fares === (inDoubt.has(line) ? undefined : 'assumed');
+    const isWrong = ({ line, fares, free }: Line): boolean =>
+      covered.has(line)
+        ? fares !== 'recorded'
+        : !free && fares === (inDoubt.has(line) ? undefined : 'assumed');
     if (last === undefined || lines.some(isWrong)) {
       const withoutFares = lines
         .map(({ line }) => line)
