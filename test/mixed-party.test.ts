@@ -169,6 +169,6 @@ it('leads to every train of a party that has split, and reports the refund of a 
   expect(page).toMatch(/^2 tickets are refunded Refund for •••• DORA: ¥900.00 /);
   expect(page).toMatch(/•••• EMIL, •••• FRED G1 [^•]*•••• FRED G3 [^•]*•••• EMIL G5 .*Journey of •••• EMIL /);
   expect(await read(shop, '/en/orders')).toMatch(
-    /1 passenger View the order .*1 passenger View the order .*The whole booking: 1 refunded/,
+    /•••• FRED View the order .*•••• EMIL View the order .*The whole booking: 1 refunded/,
   );
 });

@@ -13,4 +13,6 @@ export const notReadyError = (lacking: 'nodes' | 'provider', why: string): Railk
     retryAfterMs: 250,
   });
 
+export const reachesNoNode = ({ metadata }: RailkvError): boolean => metadata[NOT_READY] === 'nodes';
+
 export const isNotReady = ({ metadata }: RailkvError): boolean => metadata[NOT_READY] !== undefined;

@@ -26,7 +26,7 @@ export function problemOf(error: RailkvError): Problem {
       return problem('The cluster is unavailable', 'find out why: railkv status');
     case 'busy':
     case 'rate':
-      return problem('The cluster is overloaded', 'wait a few seconds, and watch its load: railkv top');
+      return problem('The cluster is busy', 'wait a few seconds, and watch its load: railkv top');
     case undefined:
       if (reason === 'INVALID_REQUEST') return problem('The request is invalid', 'check the address', 400);
       if (reason.endsWith('_NOT_FOUND')) return problem('This does not exist', 'check the address', 404);

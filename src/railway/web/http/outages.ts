@@ -1,6 +1,7 @@
 /** Classifies the errors that are no fault of the request, so that the shop, the staff site and the console name the same cause. */
 import type { RailkvError } from '../../../client/index.js';
 import { isServiceOutage } from '../../../client/orders/service-calls.js';
+import { isNotReady, reachesNoNode } from '../../../proto/not-ready.js';
 
 /** The caller is over its `rate`, the system is `busy`, or a `service` or the `cluster` is unavailable. */
 export type Outage = 'rate' | 'busy' | 'service' | 'cluster';
@@ -9,6 +10,7 @@ export type Outage = 'rate' | 'busy' | 'service' | 'cluster';
 export function outageOf(error: RailkvError): Outage | undefined {
   const { reason, retry } = error;
   if (reason === 'RATE_LIMITED') return 'rate';
+  if (isNotReady(error)) return reachesNoNode(error) ? 'cluster' : 'service';
   if (reason === 'SERVER_BUSY') return 'busy';
   if (isServiceOutage(error)) return 'service';
   return retry === 'later' || retry === 'elsewhere' || reason === 'DEADLINE_EXCEEDED' ? 'cluster' : undefined;

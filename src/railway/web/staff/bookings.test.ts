@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FARE, JOURNEY, staffSiteOf } from '../../../../test/web/sim-gateway.js';
 import { ALICE, rideOn, SimSites, staffPath } from '../../../../test/web/sim-sites.js';
 import { RailkvError } from '../../../client/index.js';
+import { notReadyError } from '../../../proto/not-ready.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import type { BuyerOrder } from '../sales/sales.js';
 import { Visitor } from '../shop/testing/visitor.js';
@@ -75,14 +76,14 @@ it('shows staff who has waived a fee and why, and does not show the buyer', asyn
   const { text } = await (await clerk.open(staffPath(order, 1))).press('in full', {
     reason: 'Broken <seat>',
   });
-  expect(text).toMatch(/The refund fee of •••• 2222 was waived on .* by .?gateway: Broken <seat>/);
+  expect(text).toMatch(/The refund fee for •••• 2222 was waived on .* by .?gateway: Broken <seat>/);
   expect(JSON.stringify(await sim.sales.order(ALICE, order.id))).not.toContain('Broken');
 });
 
 it('lists a late train with its expected times', async () => {
   await (await openTrain('run')).press('Save the delay', { minutes: '25' });
   expect((await clerk.open(`/en/trains?date=${JOURNEY.date}`)).text).toContain(
-    'G1 18:02 – 21:00 Expected 18:27 – 21:25 25 min late',
+    'G1 18:02 – 21:00 25 min late Expected 18:27 – 21:25',
   );
 });
 
@@ -116,6 +117,7 @@ it('says that nothing was refunded if the session has ended, and returns to the 
 
 describe.each([
   ['The cluster is unavailable', new RailkvError('NO_LEADER', 'group 2 has no leader')],
+  ['The cluster is unavailable', notReadyError('nodes', 'it reaches no node')],
   ['The cluster is unavailable', new RailkvError('DEADLINE_EXCEEDED', 'no response')],
   [
     'The order service is unavailable',

@@ -454,7 +454,7 @@ export const TEXTS_IN = byLanguage({
     (orders) => `整个预订（${orders} 个订单）`,
   ),
   feeWaived: both(
-    (passengers: string, when: string) => `The refund fee of ${passengers} was waived on ${when}`,
+    (passengers: string, when: string) => `The refund fee for ${passengers} was waived on ${when}`,
     (passengers, when) => `${passengers} 的退票费已于 ${when} 免收`,
   ),
   waivedBy: both(
@@ -477,7 +477,7 @@ export type Texts = typeof TEXTS_IN.en;
 
 export const OUTAGES: Record<Outage, Translated<string>> = {
   rate: both('That was too many requests. Wait a few seconds.', '操作过于频繁，请稍等几秒。'),
-  busy: both('The cluster is overloaded. Wait a few seconds.', '系统繁忙，请稍等几秒。'),
+  busy: both('The system is busy. Wait a few seconds.', '系统繁忙，请稍等几秒。'),
   service: both(
     'The order service is unavailable. Tell an operator. Checking a ticket and finding an order by its booking code do not need it.',
     '订单服务不可用，请告知管理员。验票和按预订码查找订单不依赖该服务。',

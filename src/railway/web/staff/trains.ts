@@ -95,8 +95,8 @@ function trainRow(
     ? texts.journey(stationName(detail.stops[0]!), stationName(detail.stops.at(-1)!))
     : texts.journey(summary.fromName, summary.toName);
   return html`<li><a class="train ${summary.trainName && 'named'}" href="${page.link(page.employee?.role === 'staff' ? '/trains/check' : '/trains/run', { ...run })}">
-${trainKey(summary)} <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}${expected && html`<br><span class="expected">${texts.expected(expected)}</span>`}</b>
-${detail ? statusBadge(page, detail) : badge('plain', texts.statusUnknown)} <span class="way">${route}</span> ${detail && loadMeter(page, detail)}
+${trainKey(summary)} <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}</b>
+${detail ? statusBadge(page, detail) : badge('plain', texts.statusUnknown)} <span class="way">${expected && html`<b class="expected">${texts.expected(expected)}</b><br>`}${route}</span> ${detail && loadMeter(page, detail)}
 </a></li>`;
 }
 

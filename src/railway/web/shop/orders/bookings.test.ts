@@ -1,5 +1,5 @@
 /** Tests that the pages of an order and the list show its whole booking: the linked orders, the passengers and the money. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { flatFares } from '../../../../../test/sim/order-services.js';
 import { publishLater } from '../../../../../test/sim/sample-commands.js';
 import { runOf } from '../../../../../test/sim/split-world.js';
@@ -75,7 +75,7 @@ describe('a return trip for two, of whom one has changed to a train that is then
 
   it("is one row of the list, with each passenger's trains", async () => {
     expect(await list()).toMatch(
-      /connection is broken.*G1.*G7.*1 passenger.*G3.*G7.*1 passenger.*The whole booking: ¥2,765.00 paid/,
+      /connection is broken.*G1.*G7.*•••• 1111.*G3.*G7.*•••• 2222.*The whole booking: ¥2,765.00 paid/,
     );
   });
 });
@@ -192,7 +192,7 @@ describe("a sold order's page", () => {
     const { sim } = sites;
     const sold = await sites.buy();
     expect(await open(sold)).toContain('Refund tickets');
-    await sim.cluster.run(sold.order.departureMs + 60_000 - sim.gateway.clock.wallMs());
+    vi.spyOn(sim.gateway.clock, 'wallMs').mockReturnValue(sold.order.departureMs + 60_000);
     expect(await open(sold)).not.toMatch(/Refund tickets|Change tickets/);
   });
 

@@ -53,6 +53,7 @@ export async function showOrders(view: View): Promise<Response> {
   await view.translate(
     [...upcoming, ...past].flatMap(({ all }) => all.flatMap(({ order }) => [order.from, order.to])),
   );
+  if (bookings.some(({ itineraries }) => itineraries.length > 1)) await view.loadPassengers(buyer);
   const section = async (title: string, listed: readonly BuyerBooking[]): Promise<Html | false> =>
     listed.length > 0 &&
     html`<section class="stack"><h2>${title}</h2><ol class="stack">${await Promise.all(listed.map((booking) => card(view, booking)))}</ol></section>`;
@@ -118,7 +119,8 @@ function trip(
   const route = routeOf(view, spanOf(orders, returnFrom));
   const countOn = (leg: Order): number => passengersOf(leg).filter((id) => passengers.includes(id)).length;
   const isUneven = new Set(orders.map(countOn)).size > 1;
-  const party = !isUneven && countOn(order) > 0 && texts.passengerCount(countOn(order));
+  const count = !isUneven && countOn(order) > 0 && texts.passengerCount(countOn(order));
+  const party = booking.itineraries.length > 1 ? view.passengers(passengers) : count;
   const row = (title: string, status: Html, trains: Html, ...facts: (string | false)[]): Html =>
     html`<div class="row spread"><h3>${title}</h3>${status}</div>
 ${trains}
