@@ -222,7 +222,7 @@ describe.skipIf(lacksBrowser)('in Chromium, the staff site', () => {
       await page.getByLabel('ID or passport').check();
       await page.locator('#text').fill('E11111111');
       await press('Find');
-      await sees('The order service is down');
+      await sees('The order service is unavailable');
       expect(await page.locator('main').innerText()).not.toContain('your change');
     },
   );

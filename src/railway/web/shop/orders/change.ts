@@ -14,12 +14,12 @@ import { checkChangingParty } from '../checkout/draft.js';
 import { draftLink } from '../parts/booking-link.js';
 import { departureDate, timeline } from '../parts/journey.js';
 import { field, hidden, notice, render } from '../parts/layout.js';
+import { legTabs, loadBooking, unpaidChangeNotices } from '../parts/linked.js';
 import { HEADINGS } from '../parts/no-trains.js';
 import { STATION_LENGTH_MAX } from '../parts/search-form.js';
 import { selectionOf, timeField } from '../parts/train-filters.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
-import { legTabs, loadBooking, unpaidChangeNotices } from './linked.js';
 import { orderIdOf, redirectToOrder } from './order.js';
 import { describeTicket } from './refund.js';
 

@@ -9,6 +9,7 @@ import type { BuyerBooking, BuyerOrder } from '../../sales/sales.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, routeOf, spanOf, timeline } from '../parts/journey.js';
 import { badge, notice, render } from '../parts/layout.js';
+import { hasLegs } from '../parts/linked.js';
 import {
   type Alert,
   alertOf,
@@ -23,7 +24,6 @@ import {
 } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import type { Html, View } from '../view.js';
-import { hasLegs } from './linked.js';
 
 const legsOf = ({ itineraries }: BuyerBooking): BuyerOrder[] => itineraries.flatMap(({ legs }) => legs);
 

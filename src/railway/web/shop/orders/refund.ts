@@ -13,12 +13,12 @@ import { html } from '../../http/html.js';
 import type { BuyerBooking, BuyerOrder } from '../../sales/sales.js';
 import { departureDate, routeOf, timeline } from '../parts/journey.js';
 import { errorNotice, hidden, notice, render, sumRow } from '../parts/layout.js';
+import { journeyOf, linkedBooking, loadBooking } from '../parts/linked.js';
 import { WAIVERS } from '../parts/order-status.js';
+import { type Part, refundedQuery } from '../parts/refund-notices.js';
 import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
-import { journeyOf, linkedBooking, loadBooking } from './linked.js';
 import { actOnOrder, orderIdOf, redirectToOrder } from './order.js';
-import { type Part, refundedQuery } from './refund-notices.js';
 
 interface QuotedPart extends Part {
   readonly quote: RefundQuote;

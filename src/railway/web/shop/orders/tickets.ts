@@ -21,10 +21,6 @@ import { draftLink } from '../parts/booking-link.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, routeOf, searchLink, timeline } from '../parts/journey.js';
 import { badge, errorNotice, notice, render, steps } from '../parts/layout.js';
-import { alertOf, isMixed, STATES, stateBadge, statusBadge } from '../parts/order-status.js';
-import { ticketCard } from '../parts/ticket.js';
-import { CHANGE_NAMES } from '../texts/texts.js';
-import type { Html, View } from '../view.js';
 import {
   hasLegs,
   itineraryCards,
@@ -35,9 +31,13 @@ import {
   mayRefund,
   partyAlerts,
   replacementLink,
-} from './linked.js';
+} from '../parts/linked.js';
+import { alertOf, isMixed, STATES, stateBadge, statusBadge } from '../parts/order-status.js';
+import { justRefunded, refundNotices } from '../parts/refund-notices.js';
+import { ticketCard } from '../parts/ticket.js';
+import { CHANGE_NAMES } from '../texts/texts.js';
+import type { Html, View } from '../view.js';
 import { totals, unpaidNotice } from './money.js';
-import { justRefunded, refundNotices } from './refund-notices.js';
 
 const NEXT_TRAINS_MAX = 3;
 

@@ -6,10 +6,10 @@ import type { Buyer } from '../../gateway.js';
 import { embed, html } from '../../http/html.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { errorNotice, notice, render, sumRow } from '../parts/layout.js';
+import { itineraryCards, linkNotices, loadBooking, pollingLink } from '../parts/linked.js';
 import { choiceList, waitEndMs } from '../parts/order-status.js';
+import { refundNotices } from '../parts/refund-notices.js';
 import type { View } from '../view.js';
-import { itineraryCards, linkNotices, loadBooking, pollingLink } from './linked.js';
-import { refundNotices } from './refund-notices.js';
 
 export async function waiterPage(
   view: View,

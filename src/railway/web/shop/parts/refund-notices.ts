@@ -2,8 +2,8 @@
 import { ticketStatusOf } from '../../../sales/booking/status.js';
 import { awaitsProvider } from '../../../sales/order-view.js';
 import type { BuyerBooking, BuyerOrder } from '../../sales/sales.js';
-import { notice } from '../parts/layout.js';
 import type { Html, View } from '../view.js';
+import { notice } from './layout.js';
 
 /** Some tickets on one train. */
 export interface Part {

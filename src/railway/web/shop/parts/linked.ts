@@ -11,11 +11,11 @@ import { shownTrainName, timedTrainName } from '../../../sales/texts/names.js';
 import type { Buyer } from '../../gateway.js';
 import { html } from '../../http/html.js';
 import type { BuyerBooking, BuyerOrder } from '../../sales/sales.js';
-import { routeOf, searchLink, spanOf, timezoneOf } from '../parts/journey.js';
-import { CURRENT, notice } from '../parts/layout.js';
-import { brokenAlert, orderBadge, orderLink, WARNINGS } from '../parts/order-status.js';
-import { directions } from '../parts/timeline.js';
 import type { Html, View } from '../view.js';
+import { routeOf, searchLink, spanOf, timezoneOf } from './journey.js';
+import { CURRENT, notice } from './layout.js';
+import { brokenAlert, orderBadge, orderLink, WARNINGS } from './order-status.js';
+import { directions } from './timeline.js';
 
 /** An unpaid change and a corrected reservation last only as long as the time to pay, so they are among the newest orders. */
 const RECENT = { limit: 20, timeoutMs: 2_000 } as const;
