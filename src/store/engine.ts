@@ -98,6 +98,11 @@ export interface Disk {
   freeBytes(): Promise<number | undefined>;
   /** The size of the directory's file system, or undefined if it is unknown. */
   totalBytes(): Promise<number | undefined>;
+  /**
+   * An estimate of the free space that opening the databases and their first compaction take. A disk whose databases need none
+   * does not implement it.
+   */
+  startBytes?(): Promise<number>;
   removeFile(name: string): Promise<void>;
   /** A disk that takes no time does not implement it. */
   openProbe?(): Promise<DiskProbe>;

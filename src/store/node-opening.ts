@@ -7,7 +7,7 @@ import { withFatalReads } from './directory/fatal-reads.js';
 import { withFormatUpgrade } from './directory/format-upgrade.js';
 import { checkIdentity, OpenIdentity, raiseIncarnation, readIdentity } from './directory/identity.js';
 import { PeerBootIds } from './directory/peer-boot-ids.js';
-import { giveUpReserveWhenFull, keepReserve } from './directory/reserve.js';
+import { giveUpReserve, giveUpReserveWhenFull, keepReserve, noSpaceToStart } from './directory/reserve.js';
 import type { Disk, DiskProbe, Engine } from './engine.js';
 import { type Discarded, isDiscardReason } from './group-recovery.js';
 import type { StoreLimits } from './limits.js';
@@ -20,10 +20,11 @@ import { decodeDamage, decodeRecovery, decodeTombstone, type RecoveryRecord } fr
 import { decodeIntent, installRows, type SnapshotIntent } from './snapshot/snapshot-install.js';
 import { readStaged, type Staged, Staging, stagedGroups } from './snapshot/staging.js';
 import type { GroupMeta } from './state/group-meta.js';
+import { stagedRange } from './state/physical-key.js';
 import { metadataOf } from './state/snapshot-export.js';
 import { recoverMetas } from './state/state-recovery.js';
 import { StateStore } from './state/state-store.js';
-import { StoreError } from './store-error.js';
+import { isOutOfSpace, StoreError } from './store-error.js';
 
 export interface OpenOptions {
   readonly cluster: string;
@@ -60,18 +61,19 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     checkIdentity(identity, options);
     const slots = await openSlots(disk);
     files.push(slots);
-    const giveUpReserve = () => giveUpReserveWhenFull(disk, limits.reserveBytes, options.env.log);
-    const open = async (name: 'log' | 'state') => {
-      const engine = await openExisting(disk, name).catch(async (error: unknown) => {
-        if (!isUnusable(error) || !(await giveUpReserve())) throw error;
-        return await openExisting(disk, name);
-      });
-      engines.push(engine);
-      return withFatalReads(engine, options.env);
+    const { log } = options.env;
+    const open = async (name: 'log' | 'state'): Promise<Engine> => {
+      try {
+        engines.push(await openExisting(disk, name));
+        return withFatalReads(engines.at(-1)!, options.env);
+      } catch (cause) {
+        if (isOutOfSpace(cause) && (await giveUpReserve(disk, log))) return await open(name);
+        throw cause;
+      }
     };
     const logEngine = await open('log');
     const stateEngine = await open('state');
-    await giveUpReserve(); // safe now, because holding the database locks excludes other processes
+    await giveUpReserveWhenFull(disk, limits, log); // safe now, because holding the database locks excludes other processes
     const peerBootIds = await PeerBootIds.open(disk, options.env);
     files.push(peerBootIds);
     const probe = disk.openProbe && (await disk.openProbe());
@@ -80,7 +82,14 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     const records = await recoverRecords(logEngine, slots.payload, limits.chunkBytes);
     const booted = await raiseIncarnation(file, identity, bootId, records.head.seq);
     const raised = new OpenIdentity(file, booted, options.env);
-    const recovery = new Recovery(logEngine, withFormatUpgrade(stateEngine, raised), slots, options, limits);
+    const recovery = new Recovery(
+      disk,
+      logEngine,
+      withFormatUpgrade(stateEngine, raised),
+      slots,
+      options,
+      limits,
+    );
     const recovered = await recovery.run(records);
     await keepReserve(disk, limits);
     return {
@@ -98,11 +107,9 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     // Release everything, so that an audit or a newer binary can open the directory.
     for (const engine of engines) await engine.close();
     for (const opened of files) await opened.close();
-    throw error;
+    throw isOutOfSpace(error) ? await noSpaceToStart(disk, limits, { cause: error }) : error;
   }
 }
-
-const isUnusable = (error: unknown): boolean => error instanceof StoreError && error.code === 'UNUSABLE';
 
 /**
  * The error for a missing file or database. Without it the node cannot know its votes and acknowledged entries, so it must not
@@ -158,6 +165,7 @@ class Recovery {
   readonly #staging: Staging;
 
   constructor(
+    private readonly disk: Disk,
     private readonly logEngine: Engine,
     private readonly stateEngine: Engine,
     private readonly slots: SlotFile,
@@ -344,6 +352,12 @@ class Recovery {
   async #finishInstall(log: LogStore, state: StateStore, staged: Staged): Promise<RecoveredReplica> {
     const { meta } = staged;
     const { group, replica } = meta;
+    // Copying the staged rows takes as much space again, and a failed write would end the process without naming an amount.
+    const { disk, limits } = this;
+    const dueBytes = await this.stateEngine.sizeOf(stagedRange(group));
+    await giveUpReserveWhenFull(disk, limits, this.options.env.log, dueBytes);
+    if (((await disk.freeBytes()) ?? Infinity) < limits.spaceScale * dueBytes)
+      throw await noSpaceToStart(disk, limits, { dueBytes });
     try {
       await installRows({ log, state, staging: this.#staging }, staged);
       return { kind: 'live', group, replica, meta };

@@ -202,6 +202,30 @@ describe('the identity of a directory', () => {
     expect(disk.usedBytes).toBeGreaterThan(100_000);
   });
 
+  test('a start that needs more than the free space gives up the reserve, and otherwise names what to free', async () => {
+    const MIB = 1 << 20;
+    const limits = { ...TEST_LIMITS, reserveBytes: MIB };
+    /** Its databases open only if there is space to flush their write-ahead logs. */
+    class FlushingDisk extends MemoryDisk {
+      logBytes = 0;
+      startBytes = async (): Promise<number> => this.logBytes;
+      override async openEngine(...args: Parameters<MemoryDisk['openEngine']>) {
+        if (this.usedBytes + this.logBytes > this.capacityBytes) throw new DiskError('ENOSPC', 'a flush');
+        return await super.openEngine(...args);
+      }
+    }
+    const disk = new FlushingDisk();
+    await NodeStore.create(disk, IDENTITY, limits);
+    const start = async () => (await NodeStore.open(disk, { ...IDENTITY, env: testEnv(), limits })).close();
+    disk.capacityBytes = disk.usedBytes + 3 * MIB;
+    disk.logBytes = 3.5 * MIB;
+    await start();
+    disk.logBytes = 9.5 * MIB;
+    await expect(start()).rejects.toThrow(/the disk is full, with \d MiB free\. Next: free 6 MiB/);
+    disk.capacityBytes += 6 * MIB;
+    await start();
+  });
+
   test('a reserve of another size is given up too, and is resized at the next start', async () => {
     const disk = new MemoryDisk();
     await NodeStore.create(disk, IDENTITY, { ...TEST_LIMITS, reserveBytes: 2_000_000 });

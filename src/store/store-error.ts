@@ -25,3 +25,8 @@ export class StoreError extends Error {
     super(message, options);
   }
 }
+
+/** Whether the error, or one of its causes, reports a full disk or a used-up quota. LevelDB states that only in its message. */
+export const isOutOfSpace = (error: unknown): boolean =>
+  error instanceof Error &&
+  (/ENOSPC|EDQUOT|no space left on device|quota exceeded/i.test(error.message) || isOutOfSpace(error.cause));

@@ -1,4 +1,4 @@
-/** The reserve file. A node that starts on a full disk deletes it, which frees enough space for the writes of recovery. */
+/** The reserve file. A node that starts on a full disk deletes it, which usually frees enough space for the writes of recovery. */
 import type { Logger } from '../../env/env.js';
 import type { Disk } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
@@ -6,7 +6,10 @@ import { reserveBytes, spaceThresholds } from '../space-budget.js';
 import { StoreError } from '../store-error.js';
 
 const RESERVE_FILE = 'reserve';
-const PIECE_BYTES = 4 << 20;
+const MIB = 1 << 20;
+const PIECE_BYTES = 4 * MIB;
+
+type ReserveLimits = Pick<StoreLimits, 'reserveBytes' | 'spaceScale'>;
 
 /** Whether the reserve file exists and has at least this size. */
 async function holds(disk: Disk, bytes: number): Promise<boolean> {
@@ -33,21 +36,55 @@ async function sizeOn(disk: Disk, bytesMax: number): Promise<number> {
   return Math.min(bytesMax, reserveBytes(await disk.totalBytes()));
 }
 
-/** Deletes the reserve file if the disk is nearly full. @returns whether it did */
-export async function giveUpReserveWhenFull(disk: Disk, bytesMax: number, log: Logger): Promise<boolean> {
-  if (bytesMax === 0) return false;
-  const free = await disk.freeBytes();
-  if (free === undefined || free >= (await sizeOn(disk, bytesMax)) || !(await holds(disk, 1))) return false;
+/** Deletes the reserve file. @returns false if there is none */
+export async function giveUpReserve(disk: Disk, log: Logger): Promise<boolean> {
+  if (!(await holds(disk, 1))) return false;
+  const freeBytes = await disk.freeBytes();
   await disk.removeFile(RESERVE_FILE);
-  log.warn({ freeBytes: free }, 'the disk is full: deleted the reserve file so that the node can start');
+  log.warn({ freeBytes }, 'the disk is full: deleted the reserve file so that the node can start');
   return true;
 }
 
-/** Gives the reserve file the size that this file system needs, unless that would leave no space for new data. */
-export async function keepReserve(
+/** The free space that the databases need for the work that the last process left to them. */
+const startBytes = async (disk: Disk): Promise<number> => (await disk.startBytes?.()) ?? 0;
+
+/** Deletes the reserve file if the disk is nearly full, or if the start may need the space. @param dueBytes what the caller will write */
+export async function giveUpReserveWhenFull(
   disk: Disk,
-  limits: Pick<StoreLimits, 'reserveBytes' | 'spaceScale'>,
+  limits: ReserveLimits,
+  log: Logger,
+  dueBytes = 0,
 ): Promise<void> {
+  const free = limits.reserveBytes === 0 ? undefined : await disk.freeBytes();
+  if (free === undefined) return;
+  const neededBytes = dueBytes + Math.max(await sizeOn(disk, limits.reserveBytes), await startBytes(disk));
+  if (free < neededBytes) await giveUpReserve(disk, log);
+}
+
+/**
+ * Returns the error of a start that lacks space. The amount lets the node finish its start and append to its logs again.
+ * @param dueBytes what the start has to write besides the databases' own work
+ */
+export async function noSpaceToStart(
+  disk: Disk,
+  limits: ReserveLimits,
+  { cause, dueBytes = 0 }: { readonly cause?: unknown; readonly dueBytes?: number },
+): Promise<StoreError> {
+  const [free = 0, total = 0] = [await disk.freeBytes(), await disk.totalBytes()];
+  const { exhaustedBytes } = spaceThresholds(total, limits.spaceScale);
+  const lackingBytes = dueBytes + (await startBytes(disk)) + exhaustedBytes - free;
+  // A quota can be used up although the file system has space.
+  const amount = Math.ceil((lackingBytes > 0 ? lackingBytes : lackingBytes + free) / MIB);
+  return new StoreError(
+    'UNUSABLE',
+    `the data directory cannot be used: the disk is full, with ${Math.floor(free / MIB)} MiB free. ` +
+      `Next: free ${amount} MiB on its file system, or enlarge it, and delete no file of the data directory; then start again`,
+    { cause },
+  );
+}
+
+/** Gives the reserve file the size that this file system needs, unless that would leave no space for new data. */
+export async function keepReserve(disk: Disk, limits: ReserveLimits): Promise<void> {
   if (limits.reserveBytes === 0) return;
   const bytes = await sizeOn(disk, limits.reserveBytes);
   // A directory that was moved to a smaller file system has a larger reserve than it needs there.
@@ -56,5 +93,5 @@ export async function keepReserve(
   const [free, total] = [await disk.freeBytes(), await disk.totalBytes()];
   const leftBytes =
     total === undefined ? bytes : Math.max(bytes, spaceThresholds(total, limits.spaceScale).resumeBytes);
-  if (free === undefined || free >= bytes + leftBytes) await fill(disk, bytes);
+  if (free === undefined || free >= bytes + leftBytes + (await startBytes(disk))) await fill(disk, bytes);
 }

@@ -2,7 +2,7 @@
  * Checks that all files of a database are readable before LevelDB opens it, because LevelDB treats a write-ahead log that it
  * cannot read as empty and deletes it.
  */
-import { open, readdir } from 'node:fs/promises';
+import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StoreError } from '../store-error.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
@@ -10,6 +10,7 @@ import { isCausedBy, refusal, unusable } from './unusable.js';
 const PIECE_BYTES = 1 << 20;
 /** How many tables are checked concurrently. */
 const CONCURRENCY = 32;
+const BUFFERS_PER_COMPACTION = 4;
 
 /**
  * Checks that the database's files exist and can be read, and changes nothing. It does not open the LOCK file, because closing any
@@ -39,6 +40,24 @@ export async function requireReadable(directory: string): Promise<void> {
     await Promise.all(
       tables.slice(at, at + CONCURRENCY).map((name) => readable(join(directory, name)).catch(unlessGone)),
     );
+}
+
+/**
+ * Estimates how much LevelDB rewrites when it opens the database: the write-ahead logs, and the last write buffers that it has flushed.
+ * Their tables are those above `tableBytesMax`, which no compaction exceeds.
+ */
+export async function uncompactedBytes(directory: string, tableBytesMax: number): Promise<number> {
+  const names = await readdir(directory).catch(() => []); // Opening the database reports the cause.
+  const sizesOf = (pattern: RegExp): Promise<number[]> =>
+    Promise.all(
+      names
+        .filter((name) => pattern.test(name))
+        .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
+        .map(async (name) => (await stat(join(directory, name)).catch(() => undefined))?.size ?? 0),
+    );
+  const flushed = (await sizesOf(/^\d+\.ldb$/)).filter((size) => size > tableBytesMax);
+  const sizes = [...(await sizesOf(/^\d+\.log$/)), ...flushed.slice(-BUFFERS_PER_COMPACTION)];
+  return sizes.reduce((sum, size) => sum + size, 0);
 }
 
 /** Ignores a missing file, because a running node may delete it meanwhile. LevelDB itself reports a held lock and missing tables. */

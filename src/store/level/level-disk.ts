@@ -6,7 +6,8 @@ import { diskSpaceOf } from '../../env/disk-space.js';
 import { makePrivate, PRIVATE_FOLDER } from '../../env/private-files.js';
 import type { Disk, DiskProbe, Engine, SyncedFile } from '../engine.js';
 import { writeBufferBytes } from '../space-budget.js';
-import { type LevelEngine, openLevelEngine, requireUnlocked } from './level-engine.js';
+import { uncompactedBytes } from './database-files.js';
+import { type LevelEngine, openLevelEngine, requireUnlocked, TABLE_BYTES_MAX } from './level-engine.js';
 import { type LocalFile, openLocalFile } from './local-file.js';
 import { openProbeFile } from './probe-file.js';
 import { damagedTables } from './table-check.js';
@@ -85,6 +86,12 @@ export class LevelDisk implements Disk {
 
   async totalBytes(): Promise<number | undefined> {
     return (await this.#space())?.totalBytes;
+  }
+
+  async startBytes(): Promise<number> {
+    // A compaction ends a table only after the row that takes it over the limit.
+    const bytesOf = (name: string) => uncompactedBytes(join(this.directory, name), 1.5 * TABLE_BYTES_MAX);
+    return (await bytesOf('log')) + (await bytesOf('state'));
   }
 
   #space() {

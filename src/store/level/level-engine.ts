@@ -20,7 +20,7 @@ import { tableProblem } from './table-check.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
 /** LevelDB's default. It raises a size below 1 MiB to that. */
-const TABLE_BYTES_MAX = 2 << 20;
+export const TABLE_BYTES_MAX = 2 << 20;
 const CACHE_BYTES = 16 << 20;
 const CLEAR_KEYS = 1000;
 

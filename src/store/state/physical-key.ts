@@ -160,7 +160,7 @@ export const stagedGroup = (staged: Uint8Array): GroupId | undefined =>
 
 export const STAGED: BoundedRange = { gte: Uint8Array.of(TABLE_STAGED), lt: Uint8Array.of(TABLE_STAGED + 1) };
 
-export const stagedRange = (group: GroupId): Range => ({
+export const stagedRange = (group: GroupId): Required<Range> => ({
   gte: stagedPrefix(group),
   lt: stagedPrefix(group + 1),
 });
