@@ -165,6 +165,7 @@ export class RailNode implements NodeRef<keyof NodeCore> {
       await reportRefusal(core, transport, handlers);
       env.fatal(`at an earlier start, ${refusal}`);
     }
+    await core.disk.poll(); // The replay of the logs may change more rows than the disk can take at once.
     this.#recover(core);
     await transport.start(handlers);
     core.neighbours.begin();

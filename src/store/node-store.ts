@@ -26,7 +26,7 @@ import { Reclaimer, type SpaceGuard } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { loadRows } from './snapshot/load-rows.js';
 import { encodeIntent, finishInstall, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
-import type { Staged } from './snapshot/staging.js';
+import type { Staged, Staging } from './snapshot/staging.js';
 import { type SpaceThresholds, spaceThresholds } from './space-budget.js';
 import { ZERO_DIGEST } from './state/digest.js';
 import type { GroupMeta, GroupSeed } from './state/group-meta.js';
@@ -134,6 +134,10 @@ export class NodeStore {
 
   get state(): StateStore {
     return this.parts.state;
+  }
+
+  get staging(): Readonly<Pick<Staging, 'receivedBytes' | 'uncopiedBytes'>> {
+    return this.parts.staging;
   }
 
   /** The replicas found when the store was opened, ordered by group. The list is not updated afterwards. */

@@ -12,6 +12,10 @@ const MIB = 1 << 20;
 export const WRITE_BUFFER_BYTES_MAX = 32 * MIB;
 /** The output of one compaction below level 0. */
 const MERGE_BYTES = 24 * MIB;
+/** A batch takes space in the write-ahead log, in a table and in the output of a compaction. The fourth share is a margin. */
+export const SPACE_PER_BATCH_BYTE = 4;
+/** A key tree encodes its changed leaves by itself once it has 2,048, and each can hold a value of 64 KiB. */
+const UNENCODED_BYTES_MAX = 128 * MIB;
 
 /** The free bytes at which a node changes its behaviour. */
 export interface SpaceThresholds {
@@ -21,6 +25,8 @@ export interface SpaceThresholds {
   readonly fullBytes: number;
   /** From this on, a node that was full has space again. It is a little above `fullBytes`, so that the state does not flap. */
   readonly resumeBytes: number;
+  /** Below this, a checkpoint may not fit because of the rows that a key tree has changed but not encoded yet. */
+  readonly tightBytes: number;
 }
 
 /**
@@ -56,5 +62,6 @@ export function spaceThresholds(totalBytes: number, scale: number): SpaceThresho
     exhaustedBytes: scale * exhaustedBytes,
     fullBytes: scale * fullBytes,
     resumeBytes: scale * (fullBytes + buffer),
+    tightBytes: scale * (fullBytes + SPACE_PER_BATCH_BYTE * UNENCODED_BYTES_MAX),
   };
 }

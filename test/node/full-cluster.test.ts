@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { askStatus } from '../../src/health/status.js';
 import type { Step } from '../../src/health/step.js';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
+import { VERSIONS } from '../../src/proto/versions.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
@@ -43,6 +44,20 @@ async function send(body: pb.Command.$Properties, to = group): Promise<string> {
   const command = { requestId: `request-${requests}`, notAfterMs: notAfter(cluster.time.nowMs), ...body };
   const { failure, answer } = await cluster.execute(to, command);
   return failure?.reason ?? answer?.refusal?.reason ?? 'ok';
+}
+
+/** Sends the commands together to the leader of the plain keys. */
+function sendToKeys(leader: SimNode, bodies: pb.Command.$Properties[]): Promise<pb.Outcome.$Properties[]> {
+  const calls = bodies.map((body) => {
+    requests += 1;
+    const command = { requestId: `request-${requests}`, notAfterMs: notAfter(cluster.time.nowMs), ...body };
+    return leader.services.tickets.execute(
+      { id: 'tests', role: 'operator' },
+      new pb.ExecuteRequest({ routed: { group: KEYS }, command: pb.Command.encode(command).finish() }),
+      leader.clock.wallMs() + 30_000,
+    );
+  });
+  return Promise.all(calls);
 }
 
 const buy = (id = `order-${requests}`, holdMs = 0): Promise<string> =>
@@ -126,6 +141,23 @@ describe('a group whose disks are all full', () => {
     for (let at = 0; at < stored / 10; at += 1)
       expect(await send({ kvDelete: { key: `blob/${at}` } }, KEYS)).toBe('ok');
     await cluster.run(5_000);
+    expect([await buy(), cluster.live().length]).toEqual(['ok', 3]);
+  });
+});
+
+describe('a group whose disks are low', () => {
+  it.each([32, 33])('renews more large keys than its disks have space for, at level %i', async (level) => {
+    await start({ versions: { ...VERSIONS, level } });
+    const keys = Array.from({ length: 40 }, (_, at) => `session/${at}`);
+    const session = { value: Buffer.alloc(60_000, 1), ttlMs: 3_600_000 };
+    for (const key of keys)
+      expect(await send({ kvTxn: { success: [{ key, put: session }] } }, KEYS)).toBe('ok');
+    await cluster.run(70_000); // A checkpoint writes the rows while there is space.
+    await leave(1.3 * fullBytes);
+    const renewals = keys.map((key) => ({ kvTxn: { success: [{ key, renew: { ttlMs: 7_200_000 } }] } }));
+    const outcomes = await cluster.finish(sendToKeys(await cluster.waitForLeader(KEYS), renewals));
+    expect(outcomes.filter(({ answer }) => answer && !answer.refusal)).toHaveLength(keys.length);
+    await cluster.run(70_000);
     expect([await buy(), cluster.live().length]).toEqual(['ok', 3]);
   });
 });
@@ -243,6 +275,27 @@ describe('a node at its last reserve', () => {
     expect([node!.up, lastIndex(node!)]).toEqual([true, before]);
     await leave(PLENTY, [node!]);
     expect(lastIndex(node!)).toBe(lastIndex(cluster.leaderOf(group)!));
+  });
+
+  it('replaces its uncommitted entries, which frees the space that it needs to catch up', async () => {
+    await start();
+    const old = await cluster.waitForLeader(KEYS);
+    const others = cluster.nodes.filter((node) => node !== old);
+    for (const node of others) node.kill();
+    const lastKey = (node: SimNode): number | undefined => node.replica(KEYS)?.raft.lastIndex;
+    const before = lastKey(old);
+    const puts = ['a', 'b', 'c'].map((key) => ({ kvPut: { key, value: Buffer.alloc(60_000, 1) } }));
+    void sendToKeys(old, puts);
+    await cluster.run(300);
+    expect(lastKey(old)).toBeGreaterThan(before!);
+    old.kill();
+    for (const node of others) await cluster.finish(node.start());
+    await cluster.run(5_000);
+    expect(await put('later')).toBe('ok');
+    old.disk.capacityBytes = old.disk.usedBytes + exhaustedBytes + 30_000;
+    await cluster.finish(old.start());
+    await cluster.run(8_000);
+    expect(old.replica(KEYS)?.applied).toEqual(cluster.leaderOf(KEYS)?.replica(KEYS)?.applied);
   });
 
   it('makes a group that needs it refuse every command, but still elect a leader and serve reads', async () => {

@@ -125,8 +125,16 @@ export class Staging {
   /** The groups that may have staged data. */
   readonly #used = new Set<GroupId>();
   readonly #receiving = new Set<GroupId>();
+  /** For each group, the size of the staged rows that an install has yet to copy. */
+  readonly #uncopiedBytes = new Map<GroupId, number>();
+  /** The size of all rows that were staged since the store was opened. */
+  receivedBytes = 0;
 
   constructor(private readonly parts: StagingParts) {}
+
+  get uncopiedBytes(): number {
+    return this.#uncopiedBytes.values().reduce((sum, bytes) => sum + bytes, 0);
+  }
 
   /**
    * Stages the chunks that follow the header, and then marks the snapshot as complete.
@@ -173,6 +181,8 @@ export class Staging {
       const ends = footer !== null && footer !== undefined;
       if (ops.length > 0 && (ends || this.#isFull(ops.length, bytes - written))) {
         await this.#put(group, ops);
+        this.receivedBytes += bytes - written;
+        this.#uncopiedBytes.set(group, bytes);
         ops = [];
         written = bytes;
       }
@@ -203,6 +213,7 @@ export class Staging {
 
   /** Like `rows`, but in batches of the size for one synced write. */
   async *batches(staged: Staged): AsyncGenerator<readonly Pair[], void> {
+    const { group } = staged.meta;
     let batch: Pair[] = [];
     let bytes = 0;
     for await (const rows of this.rows(staged)) {
@@ -212,10 +223,12 @@ export class Staging {
       }
       if (!this.#isFull(batch.length, bytes)) continue;
       yield batch;
+      this.#uncopiedBytes.set(group, Math.max(0, (this.#uncopiedBytes.get(group) ?? 0) - bytes));
       batch = [];
       bytes = 0;
     }
     if (batch.length > 0) yield batch;
+    this.#uncopiedBytes.delete(group);
   }
 
   /** Returns the staging key range, so that the `Reclaimer` can free its disk space. Returns nothing while a snapshot is staged. */
@@ -241,6 +254,7 @@ export class Staging {
 
   async #clear(group: GroupId): Promise<void> {
     if (!this.#used.has(group)) return;
+    this.#uncopiedBytes.delete(group);
     try {
       // Delete the completion marker first, so that a crash cannot leave a partial snapshot that looks complete.
       await this.parts.engine.write([{ type: 'del', key: wholeKey(group) }], { sync: true });

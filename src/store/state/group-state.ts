@@ -82,6 +82,8 @@ export class GroupState implements PagedStore {
   constructor(
     private readonly parts: GroupStateParts,
     meta: GroupMeta,
+    /** The node's sum of all changes, which no checkpoint resets. */
+    private readonly changed = { bytes: 0 },
   ) {
     this.#current = meta;
     this.#owned = ownedSpans(meta.group, meta.range);
@@ -158,7 +160,9 @@ export class GroupState implements PagedStore {
   /** Returns the bucket's in-memory changes, creating them if needed, and adds the size of this change to the dirty bytes. */
   #overlayOf(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): LoadedBucket {
     if (this.#closed) fail(`group ${this.group} is closed`);
-    this.#dirty += ROW_BYTES + bucket.length + row.length + (value?.length ?? 0);
+    const bytes = ROW_BYTES + bucket.length + row.length + (value?.length ?? 0);
+    this.#dirty += bytes;
+    this.changed.bytes += bytes;
     let overlay = this.#loaded.get(bucket);
     if (overlay === undefined) {
       assertBucket(bucket);

@@ -38,8 +38,14 @@ export class StateStore {
    */
   readonly #claims = new Map<GroupId, readonly KeyRange[]>();
   readonly #spans = new WeakMap<readonly KeyRange[], readonly Span[]>();
+  readonly #changed = { bytes: 0 };
 
   constructor(private readonly parts: GroupStateParts) {}
+
+  /** The size of all rows that the groups have changed since the store was opened. */
+  get changedBytes(): number {
+    return this.#changed.bytes;
+  }
 
   /**
    * Returns the state of a live group. It is the same object until the group is released, removed or reinstalled.
@@ -49,7 +55,7 @@ export class StateStore {
     return this.#opened.getOrInsertComputed(group, () => {
       const meta = this.#live.get(group);
       if (meta === undefined) fail(`group ${group} has no state here`);
-      return new GroupState(this.parts, meta);
+      return new GroupState(this.parts, meta, this.#changed);
     });
   }
 

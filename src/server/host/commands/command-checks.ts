@@ -25,7 +25,7 @@ import { siblingRoutes } from '../replica/siblings.js';
 import { departureDayIn, type RunReplica } from './departure-day.js';
 import { checkLostTicket } from './lost-ticket.js';
 import { PaymentChecks, type PaymentNode } from './payment-checks.js';
-import { appendRefusal, newDataRefusal, type SpaceView } from './space-check.js';
+import { appendRefusal, newDataRefusal, rewrittenBytesMax, type SpaceView } from './space-check.js';
 import { pausing } from './waitlist-pause.js';
 
 /** The commands and fields of ticket groups that need the newest level. */
@@ -102,6 +102,10 @@ export class CommandChecks {
    */
   spaceBlocker(replica: HostedReplica, queuedBytes = 0): RailkvError | undefined {
     return newDataRefusal(this.node, replica, queuedBytes);
+  }
+
+  rewrittenBytesMax(replica: HostedReplica): number {
+    return rewrittenBytesMax(this.node, replica);
   }
 
   notLeader(replica: HostedReplica): RailkvError {

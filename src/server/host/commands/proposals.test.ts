@@ -20,8 +20,10 @@ const META = {
 const NO_BLOCKERS = {
   blocker: () => undefined,
   spaceBlocker: () => undefined,
+  rewrittenBytesMax: () => Infinity,
   recordsOrderChanges: () => false,
   levelBlocker: () => undefined,
+  archiveBlocker: () => undefined,
   pausing: (_: unknown, entry: Uint8Array) => entry,
   payments: { confines: () => false, refusal() {} },
 };
@@ -202,6 +204,7 @@ describe('an entry', () => {
       digestTurn,
       joinRound: () => true,
       waitsForCut: () => false,
+      waitsForCheckpoint: () => false,
       propose: (data: Uint8Array) => {
         if (log.answer === 'ok') entries.push(decodeCommandEntry(data)!);
         return log.answer;

@@ -5,14 +5,25 @@
  * some, and the client's retry then succeeds. The errors have the reason ACK_QUORUM_AWAY, because every released client knows that it
  * means "nothing was done, try again later".
  */
+import { commandKeyList } from '../../../proto/commands.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { PLAIN_VALUE_BYTES_MAX } from '../../../proto/keys.js';
 import { type Capabilities, storesSales } from '../../../rules/cluster/node-faults.js';
+import { decodeCommand } from '../../../store/tickets/commands/command.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
 export interface SpaceView extends Pick<NodeView, 'config' | 'liveness'> {
-  readonly disk: { readonly exhausted: boolean; isFullAfter(queuedBytes: number): boolean };
+  readonly disk: {
+    readonly exhausted: boolean;
+    readonly low: boolean;
+    readonly dirtyBytesMax: number;
+    isFullAfter(queuedBytes: number): boolean;
+  };
 }
+
+/** How much one entry may rewrite while any disk of its group is low. It is small, because a leader does not know the size of that disk. */
+const LOW_DISK_ENTRY_BYTES = 2 << 20;
 
 const appends = ({ acknowledges }: Capabilities): boolean => acknowledges !== 'nothing';
 
@@ -38,6 +49,18 @@ export const noSpaceForRecord = ({ reason, message, metadata, retryAfterMs }: Ra
 export function appendRefusal(node: SpaceView, replica: HostedReplica): RailkvError | undefined {
   const nodes = blockingNodes(node, replica, appends, node.disk.exhausted);
   return nodes && refusal(`group ${replica.group} accepts no commands`, nodes.sort());
+}
+
+/** Returns how many bytes of rows the group's next entry may rewrite. Every replica has to write them in one checkpoint. */
+export function rewrittenBytesMax({ disk, liveness }: SpaceView, { members }: HostedReplica): number {
+  let isLow = disk.low;
+  for (const { node } of members.values()) isLow ||= liveness.conditionOf(node).lowOnDisk;
+  return isLow ? Math.min(LOW_DISK_ENTRY_BYTES, disk.dirtyBytesMax) : Number.POSITIVE_INFINITY;
+}
+
+/** Returns the most that a command of plain keys can rewrite, which is a value of the largest size for each key that it names. */
+export function rewriteBound(command: Uint8Array): number {
+  return PLAIN_VALUE_BYTES_MAX * Math.max(1, commandKeyList(decodeCommand(command))?.length ?? 1);
 }
 
 /** Returns the voters' nodes that lack space, if the group cannot do without them. */

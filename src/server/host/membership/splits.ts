@@ -22,13 +22,15 @@ import type { Checkpoints } from '../state/checkpoints.js';
 /** The child campaigns repeatedly at this interval, because the other nodes may not have applied the split yet. */
 const CAMPAIGN_AGAIN_MS = 30;
 const CAMPAIGNS_MAX = 40;
+/** A split writes a checkpoint, so it is retried at this interval until the disk has space for one. */
+const NO_SPACE_MS = 250;
 
 export class Splits {
   /** The number of splits since the process started. */
   completed = 0;
 
   constructor(
-    private readonly node: NodeView,
+    private readonly node: NodeView & { readonly disk: { readonly mayCompact: boolean } },
     private readonly store: NodeStore,
     private readonly checkpoints: Checkpoints,
     private readonly registry: {
@@ -47,7 +49,11 @@ export class Splits {
   ordered(replica: HostedReplica, order: pb.SplitOrder, applied: GroupMeta['applied']): void {
     const { env } = this.node;
     const parent = this.registry.tickets(replica.group)?.replica;
-    if (parent !== replica) return; // the replica was closed earlier in this turn of the event loop
+    if (parent !== replica || replica.closed) return; // the replica was closed meanwhile
+    if (!this.node.disk.mayCompact || !this.checkpoints.fits(replica)) {
+      env.clock.after(NO_SPACE_MS, () => this.ordered(replica, order, applied));
+      return;
+    }
     this.checkpoints
       .instead(replica, async () => {
         await this.#carryOut(parent, order, applied);

@@ -5,28 +5,29 @@
  * - `exhausted`: it stops appending entries, because LevelDB needs the rest to compact and to start.
  *
  * A node can write more between two polls than separates these stages. The last two therefore depend on an estimate: the result of the
- * last poll, less the bytes that have been logged since and the rows that checkpoints have yet to write, also for unapplied entries.
+ * last poll, less the bytes that have been logged or staged since, and the rows that checkpoints and snapshot installs have yet to write.
+ * An unapplied entry counts with its own size. A small entry can rewrite far more, so `state/checkpoint-gate.ts` applies such entries
+ * only as fast as their rows are written.
  */
 
 import { describe } from '../../../env/describe.js';
-import type { GroupId } from '../../../raft/ids.js';
+import { isPlainSpace } from '../../../proto/keys.js';
 import type { NodeStore } from '../../../store/node-store.js';
-import type { SpaceThresholds } from '../../../store/space-budget.js';
-import { isPlacement } from '../new-group.js';
+import { SPACE_PER_BATCH_BYTE, type SpaceThresholds } from '../../../store/space-budget.js';
 import type { NodeView } from '../node-view.js';
-import { unwrittenBytesOf } from '../replica/hosted-replica.js';
+import { type HostedReplica, unwrittenBytesOf } from '../replica/hosted-replica.js';
 
 const POLL_MS = 5_000;
 /** The interval while the disk is low, because compactions change the free space without any write of this node. */
 const LOW_POLL_MS = 250;
-/** A logged byte is written twice: to the log, and later to the rows. */
+/** A logged byte is written twice: to the log, and later to the rows. So is a staged byte of a snapshot. */
 const WRITES_PER_BYTE = 2;
 /** The disk is low from this multiple of `fullBytes` on, whatever `lowDiskBytes` is, so that a warning precedes the refusals. */
 const LOW_FACTOR = 1.5;
 /** Below this multiple of `exhaustedBytes`, the output of one compaction may not fit. */
 const COMPACT_FACTOR = 0.75;
 
-const NO_THRESHOLDS: SpaceThresholds = { exhaustedBytes: 0, fullBytes: 0, resumeBytes: 0 };
+const NO_THRESHOLDS: SpaceThresholds = { exhaustedBytes: 0, fullBytes: 0, resumeBytes: 0, tightBytes: 0 };
 
 type Stage = 'sufficient' | 'low' | 'full' | 'exhausted';
 
@@ -43,14 +44,17 @@ export class DiskSpace {
   #freeBytes: number | undefined;
   #totalBytes: number | undefined;
   #thresholds = NO_THRESHOLDS;
-  /** The log's `writtenBytes` when the last poll began, and the size of the rows that were not on disk then. */
-  #atPoll = { loggedBytes: 0, unwrittenBytes: 0 };
+  /** The store's counters when the last poll began, and the size of the rows that were not on disk then. */
+  #atPoll = { loggedBytes: 0, stagedBytes: 0, changedBytes: 0, unwrittenBytes: 0 };
+  /** The store's `changedBytes` at the last count, and the changed rows that waited for a checkpoint then: all, and those of one replica. */
+  #atCount = { changedBytes: 0, dirtyBytes: 0, largestBytes: 0 };
   /** The stage as of the last tick or poll. */
   #stage: Stage = 'sufficient';
 
   constructor(
     private readonly node: Pick<NodeView, 'config' | 'env' | 'host'>,
-    private readonly store: Pick<NodeStore, 'freeBytes' | 'totalBytes' | 'spaceThresholds'> & {
+    private readonly store: Pick<NodeStore, 'freeBytes' | 'totalBytes' | 'spaceThresholds' | 'staging'> & {
+      readonly state: Pick<NodeStore['state'], 'changedBytes'>;
       readonly log: Pick<NodeStore['log'], 'submittedBytes' | 'writtenBytes'>;
     },
   ) {}
@@ -79,6 +83,13 @@ export class DiskSpace {
     return (this.#freeBytes ?? Number.POSITIVE_INFINITY) >= COMPACT_FACTOR * this.#thresholds.exhaustedBytes;
   }
 
+  /** False for a checkpoint that is larger than the thresholds allow for, unless the disk has the further space that it needs. */
+  fits(batchBytes: number): boolean {
+    const excessBytes = this.#excessOf(batchBytes);
+    const spareBytes = (this.#freeBytes ?? 0) - COMPACT_FACTOR * this.#thresholds.exhaustedBytes;
+    return excessBytes === 0 || WRITES_PER_BYTE * excessBytes <= spareBytes;
+  }
+
   /** The most that a compaction may take on in one step. A piece can be twice as large, and still fits while `mayCompact` is true. */
   get pieceBytes(): number {
     return (COMPACT_FACTOR * this.#thresholds.exhaustedBytes) / 3 || Number.POSITIVE_INFINITY;
@@ -86,13 +97,13 @@ export class DiskSpace {
 
   /** Polls the disk and returns `mayCompact`, because a compaction can take all the free space between two regular polls. */
   async mayStep(): Promise<boolean> {
-    await this.#pollOrWarn();
+    await this.poll();
     return this.mayCompact;
   }
 
   /** The free space at which a full disk accepts new data again. */
   get neededBytes(): number {
-    return this.#thresholds.resumeBytes;
+    return this.#thresholds.resumeBytes + WRITES_PER_BYTE * this.#excessOf(this.#atCount.largestBytes);
   }
 
   /** How much all logs together may keep for lagging replicas while the disk is full. */
@@ -102,12 +113,25 @@ export class DiskSpace {
 
   /**
    * How many bytes of changed rows may wait for a checkpoint. A checkpoint is one batch, which LevelDB copies whole when it flushes and
-   * again when it compacts. The thresholds allow for batches of about one write buffer, which is what `resumeBytes` adds to `fullBytes`.
+   * again when it compacts. The limit therefore shrinks with the free space, down to the size that the thresholds allow for.
    */
   get dirtyBytesMax(): number {
-    const { fullBytes, resumeBytes } = this.#thresholds;
-    const isLimited = this.#stage !== 'sufficient' && resumeBytes > fullBytes;
-    return isLimited ? resumeBytes - fullBytes : Number.POSITIVE_INFINITY;
+    return Math.max(
+      this.#batchBytes,
+      (this.#estimate(0) - this.#thresholds.fullBytes) / SPACE_PER_BATCH_BYTE,
+    );
+  }
+
+  /** The changed rows of all replicas that wait for a checkpoint. A checkpoint that has ended counts until the next tick or poll. */
+  get dirtyBytes(): number {
+    return this.#atCount.dirtyBytes + this.store.state.changedBytes - this.#atCount.changedBytes;
+  }
+
+  /** Whether the replica must encode its changes after each entry, because rows count only once they are encoded. */
+  needsExactRows(replica: HostedReplica): boolean {
+    if (this.#thresholds.tightBytes === 0) return false;
+    if (this.#stage !== 'sufficient') return true;
+    return this.#estimate(0) < this.#thresholds.tightBytes && isPlainSpace(replica.meta.range.start);
   }
 
   /** The result of the last poll. */
@@ -119,58 +143,78 @@ export class DiskSpace {
     return this.#totalBytes;
   }
 
-  /**
-   * Whether a follower may append these entries. Even an exhausted node appends those of group 0, which administration needs, and the
-   * empty entry of a new leader, without which the group would serve no linearizable read.
-   */
-  mayAppend(group: GroupId, entries: readonly { readonly data: Uint8Array }[]): boolean {
-    return !this.exhausted || isPlacement(group) || entries.every(({ data }) => data.length === 0);
-  }
-
   /** Polls the disk if a poll is due. @param nowMs the monotonic time */
   tick(nowMs: number): void {
+    this.#countRows();
     this.#noteStage();
     // Poll early after many writes, because the estimate knows nothing of the space that was freed or that compactions took.
-    const isOutdated = this.#loggedBytes > this.logBytesWhenFull && this.logBytesWhenFull > 0;
+    const isOutdated =
+      this.#addedBytes(0) > WRITES_PER_BYTE * this.logBytesWhenFull && this.logBytesWhenFull > 0;
     const intervalMs = this.#stage === 'sufficient' ? POLL_MS : LOW_POLL_MS;
     if (this.#isPolling || (!isOutdated && nowMs < this.#polledMs + intervalMs)) return;
     this.#polledMs = nowMs;
     this.#isPolling = true;
-    void this.#pollOrWarn().finally(() => {
+    void this.poll().finally(() => {
       this.#isPolling = false;
     });
   }
 
-  #pollOrWarn(): Promise<void> {
+  poll(): Promise<void> {
     return this.#poll().catch((error: unknown) =>
       this.node.env.log.warn({ error: describe(error) }, 'failed to read the free disk space'),
     );
   }
 
   async #poll(): Promise<void> {
+    this.#countRows();
+    const { changedBytes, dirtyBytes } = this.#atCount;
     const loggedBytes = this.store.log.writtenBytes;
-    let unwrittenBytes = 0;
-    for (const replica of this.node.host.replicas()) {
-      const { log, applied } = replica;
-      const unappliedBytes = log.bytesUpTo(log.lastIndex()) - log.bytesUpTo(applied.index);
-      unwrittenBytes += unappliedBytes + unwrittenBytesOf(replica);
-    }
+    const { receivedBytes: stagedBytes, uncopiedBytes } = this.store.staging;
+    let unwrittenBytes = dirtyBytes + uncopiedBytes;
+    for (const { log, applied } of this.node.host.replicas())
+      unwrittenBytes += log.bytesUpTo(log.lastIndex()) - log.bytesUpTo(applied.index);
     const [free, total] = await Promise.all([this.store.freeBytes(), this.store.totalBytes()]);
-    this.#atPoll = { loggedBytes, unwrittenBytes };
+    this.#atPoll = { loggedBytes, stagedBytes, changedBytes, unwrittenBytes };
     this.#freeBytes = free;
     this.#totalBytes = total;
     this.#thresholds = total === undefined ? NO_THRESHOLDS : this.store.spaceThresholds(total);
     this.#noteStage();
   }
 
-  /** The bytes that the last poll may have missed. */
-  get #loggedBytes(): number {
-    return this.store.log.submittedBytes - this.#atPoll.loggedBytes;
+  #countRows(): void {
+    let dirtyBytes = 0;
+    let largestBytes = 0;
+    for (const replica of this.node.host.replicas()) {
+      if (replica.dirtySinceMs !== undefined && this.needsExactRows(replica)) replica.encodeChanges();
+      dirtyBytes += unwrittenBytesOf(replica);
+      largestBytes = Math.max(largestBytes, replica.state.dirtyBytes);
+    }
+    this.#atCount = { changedBytes: this.store.state.changedBytes, dirtyBytes, largestBytes };
+  }
+
+  /** The thresholds allow for batches of about one write buffer, which is what `resumeBytes` adds to `fullBytes`. */
+  get #batchBytes(): number {
+    return this.#thresholds.resumeBytes - this.#thresholds.fullBytes || Number.POSITIVE_INFINITY;
+  }
+
+  #excessOf(batchBytes: number): number {
+    return Math.max(0, batchBytes - this.#batchBytes);
+  }
+
+  /** The space for everything that was logged, changed or staged after the last poll began. */
+  #addedBytes(queuedBytes: number): number {
+    const { log, state, staging } = this.store;
+    const loggedBytes = log.submittedBytes - this.#atPoll.loggedBytes;
+    const rowBytes = Math.max(loggedBytes, state.changedBytes - this.#atPoll.changedBytes);
+    const stagedBytes = staging.receivedBytes - this.#atPoll.stagedBytes;
+    return loggedBytes + rowBytes + WRITES_PER_BYTE * (stagedBytes + queuedBytes);
   }
 
   #estimate(queuedBytes: number): number {
     if (this.#freeBytes === undefined) return Number.POSITIVE_INFINITY;
-    const dueBytes = this.#atPoll.unwrittenBytes + WRITES_PER_BYTE * (this.#loggedBytes + queuedBytes);
+    // The excess counts a second time, so that the node is exhausted whenever a checkpoint does not fit.
+    const excessBytes = this.#excessOf(this.#atCount.largestBytes);
+    const dueBytes = this.#atPoll.unwrittenBytes + excessBytes + this.#addedBytes(queuedBytes);
     return Math.max(0, this.#freeBytes - dueBytes);
   }
 

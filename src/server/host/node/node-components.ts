@@ -31,6 +31,7 @@ import type { PlacementReplica } from '../placement/placement-proposals.js';
 import type { StepOrders } from '../placement/step-orders.js';
 import type { GroupHost } from '../replica/group-host.js';
 import type { BackgroundPace } from '../state/background-pace.js';
+import type { CheckpointGate } from '../state/checkpoint-gate.js';
 import type { Checkpoints } from '../state/checkpoints.js';
 import type { Compactions } from '../state/compactions.js';
 import type { Digests } from '../state/digests.js';
@@ -61,6 +62,7 @@ export interface NodeComponents {
   readonly outbox: OutboxDispatcher;
   readonly logReaders: LogReaders;
   readonly checkpoints: Checkpoints;
+  readonly checkpointGate: CheckpointGate;
   readonly compactions: Compactions;
   readonly installs: SnapshotInstalls;
   readonly digests: Digests;

@@ -41,6 +41,7 @@ import { ReceivedReports } from '../placement/received-reports.js';
 import { StepOrders } from '../placement/step-orders.js';
 import { GroupHost } from '../replica/group-host.js';
 import { BackgroundPace } from '../state/background-pace.js';
+import { CheckpointGate } from '../state/checkpoint-gate.js';
 import { Checkpoints } from '../state/checkpoints.js';
 import { Compactions } from '../state/compactions.js';
 import { Digests } from '../state/digests.js';
@@ -112,6 +113,7 @@ export class NodeCore implements NodeComponents {
 
   readonly logReaders: LogReaders;
   readonly checkpoints: Checkpoints;
+  readonly checkpointGate: CheckpointGate;
   readonly compactions: Compactions;
   readonly exports: SnapshotExports;
   readonly installs: SnapshotInstalls;
@@ -169,6 +171,7 @@ export class NodeCore implements NodeComponents {
       { config, env, host, liveness, disk, ownCondition, logReaders },
       upkeep,
     );
+    this.checkpointGate = new CheckpointGate({ env, host, disk, checkpoints: this.checkpoints });
     this.compactions = new Compactions({ env, host, store, disk, checkpoints: this.checkpoints }, upkeep);
     this.exports = new SnapshotExports({ env, host }, this.checkpoints, this.background);
     this.installs = new SnapshotInstalls(this, store, transport);

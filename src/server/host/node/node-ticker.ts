@@ -78,6 +78,7 @@ export class NodeTicker {
     this.core.keySweeps.tick();
     this.core.cache.tick();
     this.core.checkpoints.limitDirtyRows();
+    this.core.checkpointGate.wakeAll();
     leadershipLog.flush();
     digests.tick();
     changes.tick();

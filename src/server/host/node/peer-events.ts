@@ -14,6 +14,7 @@ import { isPlacement } from '../new-group.js';
 import { conditionIn } from '../peers/node-condition.js';
 import { decodeMessage } from '../replica/raft-codec.js';
 import { replaceLeadersOn, wakeGroupsOf, wakeUnder } from '../replica/waking.js';
+import { withoutNewData } from './exhausted-appends.js';
 import type { NodeCore } from './node-core.js';
 
 type PeerCore = Pick<NodeCore, 'config' | 'env' | 'store' | 'view' | 'host' | 'disk'> &
@@ -163,14 +164,12 @@ function takeMessage(core: PeerCore, fromNode: string, sentMs: number, wire: pb.
     membership.notifyRemoved(replica, message.from, fromNode);
   } else if (message.type === 'snap') {
     if (!core.installs.offered(replica, message, fromNode)) replica.receive(message, sentMs);
-  } else if (!core.disk.mayAppend(group, message.entries)) {
-    // The append is dropped like a lost message. The leader sends it again, and its heartbeats keep this replica a follower.
-  } else if (sender === fromNode) {
-    if (replica.isLeader) replica.backlogs.reported.set(message.from, wire.unapplied);
-    replica.receive(message, sentMs);
-  } else if (sender === undefined) {
-    // The sender joined in an entry that this replica has not applied yet. Its messages are needed for this replica to catch up.
-    replica.noteUnknownSender(message.from, fromNode);
-    replica.receive(message, sentMs);
+  } else if (sender === fromNode || sender === undefined) {
+    // An unknown sender joined in an entry that this replica has not applied yet. Its messages are needed for this replica to catch up.
+    if (sender === undefined) replica.noteUnknownSender(message.from, fromNode);
+    else if (replica.isLeader) replica.backlogs.reported.set(message.from, wire.unapplied);
+    // Even an exhausted node appends the entries of group 0, because administration needs them.
+    const taken = core.disk.exhausted && !isPlacement(group) ? withoutNewData(replica.log, message) : message;
+    if (taken !== undefined) replica.receive(taken, sentMs);
   }
 }

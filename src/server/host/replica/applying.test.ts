@@ -1,37 +1,44 @@
 import { expect, it } from 'vitest';
 import { VERSIONS } from '../../../proto/versions.js';
+import { APPLY_MS_MAX, ApplyTime } from './apply-time.js';
 import { DEFERRED_MAX } from './apply-turn.js';
 import { Applier, type ApplyingReplica } from './applying.js';
 import { BACKLOG_MS_MIN, BacklogTime } from './backlog-time.js';
 import { InFlight } from './in-flight.js';
 import type { ReplicaHost } from './replica-host.js';
 
-interface Follower {
+interface Applying {
   readonly applier: Applier<never>;
-  readonly take: (index: number, bytes?: number) => void;
+  readonly take: (index: number) => void;
   readonly runTurn: () => void;
 }
 
-/** A follower that has applied nothing up to `commit`, and whose entries each take a whole turn. */
-function follower(commit: number, state = { dirtyBytes: 0 }, dirtyBytesMax = Infinity): Follower {
+/** A replica that has applied nothing up to `commit`, and whose entries each take a whole turn of a backlog. */
+function replicaWith(commit: number, isLeader = false): Applying {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs };
   const backlogTime = new BacklogTime(clock);
+  const applyTime = new ApplyTime();
   const host = {
     backlogTime,
     wake: () => {},
-    node: { env: { clock }, config: { versions: VERSIONS }, disk: { dirtyBytesMax } },
+    applyTime,
+    node: {
+      env: { clock },
+      config: { versions: VERSIONS },
+      disk: { needsExactRows: () => false },
+      checkpointGate: { holds: () => false },
+    },
   };
   const apply = (): [] => {
     nowMs += BACKLOG_MS_MIN;
-    state.dirtyBytes += 100;
     return [];
   };
   const replica = {
     group: 2,
     id: 1,
     raft: { commit },
-    state,
+    isLeader,
     applied: { index: 0, term: 1 },
     machine: { missing: () => [], apply },
     inFlight: new InFlight(),
@@ -45,10 +52,10 @@ function follower(commit: number, state = { dirtyBytes: 0 }, dirtyBytesMax = Inf
   );
   return {
     applier,
-    take: (index, bytes = 0) =>
-      applier.take([{ index, term: 1, type: 'normal', data: new Uint8Array(bytes) }]),
+    take: (index) => applier.take([{ index, term: 1, type: 'normal', data: new Uint8Array(0) }]),
     runTurn() {
       backlogTime.nextTurn();
+      applyTime.nextTurn([]);
       applier.run();
       replica.applied = applier.applied;
     },
@@ -57,7 +64,7 @@ function follower(commit: number, state = { dirtyBytes: 0 }, dirtyBytesMax = Inf
 
 it('a follower applies its backlog in short turns up to the last entry', () => {
   const commit = DEFERRED_MAX.entries + 5;
-  const { applier, take, runTurn } = follower(commit);
+  const { applier, take, runTurn } = replicaWith(commit);
   for (let index = 1; index <= commit; index += 1) take(index);
   for (let turn = 1; turn <= commit; turn += 1) {
     runTurn();
@@ -66,7 +73,7 @@ it('a follower applies its backlog in short turns up to the last entry', () => {
 });
 
 it('a follower defers no entries between the reads of its backlog from disk', () => {
-  const { applier, take, runTurn } = follower(DEFERRED_MAX.entries + 2);
+  const { applier, take, runTurn } = replicaWith(DEFERRED_MAX.entries + 2);
   const isDueAfterRead = (index: number): boolean => {
     take(index);
     runTurn();
@@ -75,24 +82,19 @@ it('a follower defers no entries between the reads of its backlog from disk', ()
   expect([1, 2, 3].map(isDueAfterRead)).toEqual([true, true, false]);
 });
 
-it('a follower on a low disk applies only as much as one checkpoint may write', () => {
-  const state = { dirtyBytes: 0 };
-  const { applier, take, runTurn } = follower(5, state, 250);
-  for (let index = 1; index <= 5; index += 1) take(index);
+it.each([true, false])('heavy entries that commit together take several turns (leader: %s)', (isLeader) => {
+  const perTurn = APPLY_MS_MAX / BACKLOG_MS_MIN;
+  const { applier, take, runTurn } = replicaWith(2 * perTurn, isLeader);
+  for (let index = 1; index <= 2 * perTurn; index += 1) take(index);
   runTurn();
+  expect(applier.applied.index).toBe(perTurn);
   runTurn();
-  expect(applier.applied.index).toBe(3);
-  state.dirtyBytes = 0;
-  runTurn();
-  expect(applier.applied.index).toBe(5);
+  expect(applier.applied.index).toBe(2 * perTurn);
 });
 
-it('a follower on a low disk counts the applied entries too, because their rows may not be encoded yet', () => {
-  const { applier, take, runTurn } = follower(5, { dirtyBytes: 0 }, 2_500);
-  for (let index = 1; index <= 5; index += 1) take(index, 1_000);
-  runTurn();
-  expect(applier.applied.index).toBe(3);
-  applier.checkpointBegins();
-  runTurn();
-  expect(applier.applied.index).toBe(5);
+it('a replica that got no time in one turn is the first in the next', () => {
+  const time = new ApplyTime<string>();
+  time.passOver('quiet');
+  expect(time.nextTurn(['busy', 'quiet'])).toEqual(['quiet', 'busy']);
+  expect(time.nextTurn(['busy', 'quiet'])).toEqual(['busy', 'quiet']);
 });

@@ -83,28 +83,29 @@ export class Applier<Answer> {
   }
 
   /**
-   * Applies queued entries until one needs a bucket that is not loaded, or until a follower with a backlog has used up its time.
-   * On a low disk, a follower also stops once its changed rows fill a checkpoint. The end of that checkpoint wakes it.
+   * Applies queued entries until one has to wait: for buckets, for a checkpoint, or for the next turn of the event loop.
    * @returns whether any entry was applied
    */
   run(): boolean {
     if (this.#closed || this.#waiting || this.#queue.length === 0) return false;
     this.#isCatchingUp ||= hasBacklog(this.replica);
-    // Leaders and group 0 have no limits, because clients wait for a leader and the whole node waits for group 0.
-    const mayWait = !this.replica.isLeader && !isPlacement(this.replica.group);
-    const dirtyBytesMax = mayWait ? this.host.node.disk.dirtyBytesMax : Number.POSITIVE_INFINITY;
+    const { replica } = this;
+    const { node, applyTime } = this.host;
+    const { clock } = node.env;
+    let nowMs = clock.monotonicMs();
     let bytes = 0;
     let done = 0;
     try {
       for (const entry of this.#queue) {
-        if (Math.max(this.replica.state.dirtyBytes, this.logBytes + bytes) > dirtyBytesMax) break;
-        if (mayWait && this.#isCatchingUp && !this.host.backlogTime.isLeft()) {
-          this.host.wake(this.replica);
-          break;
-        }
-        if (!this.#applyOne(entry)) break;
+        const changesRows = entry.type === 'normal' && entry.data.length > 0;
+        if (changesRows && node.checkpointGate.holds(replica)) break;
+        if (!this.#hasTime(done) || !this.#applyOne(entry)) break;
+        if (changesRows && node.disk.needsExactRows(replica)) replica.machine.flush();
         done += 1;
         bytes += entry.data.length;
+        const startMs = nowMs;
+        nowMs = clock.monotonicMs();
+        applyTime.spend(nowMs - startMs);
       }
     } catch (error) {
       this.replica.halt(`entry ${this.#queue[done]?.index} cannot be applied: ${describe(error)}`);
@@ -118,8 +119,20 @@ export class Applier<Answer> {
     const backlog = this.replica.raft.commit - this.applied.index;
     if (this.#queue.length === 0 && backlog < DEFERRED_MAX.entries) this.turn.allApplied();
     this.logBytes += bytes + ENTRY_BYTES * done;
-    this.dirtySinceMs ??= this.host.node.env.clock.monotonicMs();
+    this.dirtySinceMs ??= nowMs;
     return true;
+  }
+
+  /** Whether this turn has time for another entry. If not, the replica is pumped in the next one. */
+  #hasTime(done: number): boolean {
+    const { replica, host } = this;
+    // Only a follower's backlog gets short turns, because clients wait for a leader and the whole node waits for group 0.
+    const isBacklog = this.#isCatchingUp && !replica.isLeader && !isPlacement(replica.group);
+    if (host.applyTime.isSpent) {
+      if (done === 0) host.applyTime.passOver(replica);
+    } else if (!isBacklog || host.backlogTime.isLeft()) return true;
+    host.wake(replica);
+    return false;
   }
 
   /** Resets the counters, because entries applied from now on belong to the next checkpoint. */

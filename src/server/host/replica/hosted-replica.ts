@@ -53,6 +53,8 @@ export interface HostedReplica {
   divergence: string | undefined;
   readonly logBytesSinceCheckpoint: number;
   readonly dirtySinceMs: number | undefined;
+  /** Whether commands wait to be proposed, or committed entries to be applied. */
+  readonly hasWaitingWork: boolean;
   readonly inFlight: { readonly size: number; readonly unapplied: number };
   readonly machine: {
     readonly splitOrdered: pb.SplitOrder | undefined;
@@ -86,6 +88,8 @@ export interface HostedReplica {
    * @returns the applied index that the checkpoint covers
    */
   checkpoint(): Promise<LogIndex>;
+  /** Encodes the state machine's changes into rows, so that `state.dirtyBytes` includes them. A failure halts the replica. */
+  encodeChanges(): void;
   compactTo(index: LogIndex): void;
   /** Queues a linearizable read. All waiting reads share one ReadIndex round. */
   readIndex(request: ReadRequest): void;

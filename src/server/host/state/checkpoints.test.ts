@@ -41,7 +41,7 @@ function checkpointed(
   const limits = { cacheBytesMax: cacheMib * MIB, checkpointLogBytes: 4 * MIB, checkpointsAtOnce: 8 };
   const node = {
     config: { limits },
-    disk,
+    disk: { ...disk, fits: () => true },
     host: { replicas: () => replicas },
   };
   new Checkpoints(node as unknown as ConstructorParameters<typeof Checkpoints>[0]).limitDirtyRows();

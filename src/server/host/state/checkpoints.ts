@@ -78,6 +78,7 @@ export class Checkpoints {
         readonly logBytesWhenFull: number;
         readonly dirtyBytesMax: number;
         readonly mayCompact: boolean;
+        fits(batchBytes: number): boolean;
       };
     },
     private readonly upkeep?: Pick<UpkeepProgress, 'scrubGroup' | 'scrubbing'>,
@@ -206,6 +207,18 @@ export class Checkpoints {
     return replica.dirtySinceMs !== undefined || replica.state.dirtyBytes > 0;
   }
 
+  /** False if the replica has changed so many rows that writing them could fill the disk, which would end the process. */
+  fits(replica: HostedReplica): boolean {
+    return this.node.disk.fits(replica.state.dirtyBytes);
+  }
+
+  /** Resolves when one of the running checkpoints has ended. @returns false if none is running */
+  async anyEnded(): Promise<boolean> {
+    if (this.#running.size === 0) return false;
+    await Promise.race(this.#running.values()).catch(() => undefined);
+    return true;
+  }
+
   /** Writes the changes that the replica has applied so far, if any. `ensure` handles a failure. */
   async writeOut(replica: HostedReplica): Promise<void> {
     await this.quiet(replica);
@@ -235,11 +248,12 @@ export class Checkpoints {
   /**
    * Starts a checkpoint now, or joins the replica's running one. The store queues concurrent checkpoints of different replicas.
    * If the checkpoint fails, a StoreError halts the replica and any other error ends the process.
-   * @returns the applied index that the checkpoint covers
+   * @returns the applied index that the checkpoint covers. If it does not fit on the disk, that is the index of the previous one.
    */
   ensure(replica: HostedReplica): Promise<LogIndex> {
     const running = this.#running.get(replica);
     if (running !== undefined) return running;
+    if (!this.fits(replica)) return Promise.resolve(replica.state.meta.applied.index);
     const writing = replica.checkpoint().then((index) => {
       this.#running.delete(replica);
       this.completed += 1;

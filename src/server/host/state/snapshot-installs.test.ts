@@ -61,6 +61,7 @@ function snapshots(
   const node = {
     env: { ...env, clock: { ...env.clock, ...clock } },
     config: { nodeId: 'n1', nodes: [], limits: { lowDiskBytes: 100 } },
+    disk: { dirtyBytes: 0 },
     host: { get: () => undefined },
     liveness: {
       isReachable: () => true,

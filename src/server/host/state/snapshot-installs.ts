@@ -40,6 +40,7 @@ const OVERSIZED_MS = 5 * 60_000;
 const MORE_SPACE = 1.1;
 
 export interface InstallingNode extends NodeView {
+  readonly disk: { readonly dirtyBytes: number };
   readonly registry: {
     close(replica: HostedReplica, why: RailkvError): Promise<void>;
     open(group: GroupId): HostedReplica;
@@ -346,7 +347,7 @@ export class SnapshotInstalls {
     }
   }
 
-  /** Yields the pull's chunks as long as the disk has space to install its staged rows, and those of the other pulls. */
+  /** Yields the pull's chunks as long as the disk has space to install its staged rows, those of the other pulls, and the replicas' changed rows. */
   async *#checkSpaceWhilePulling(
     group: GroupId,
     pull: SnapshotPull,
@@ -369,7 +370,10 @@ export class SnapshotInstalls {
       if (bytes >= nextCheckBytes || chunk.footer) {
         nextCheckBytes = bytes + SPACE_CHECK_BYTES;
         const free = await this.store.freeBytes();
-        const dueBytes = [...this.#stagedBytes.values()].reduce((sum, each) => sum + each, leftBytes);
+        const dueBytes = [...this.#stagedBytes.values()].reduce(
+          (sum, each) => sum + each,
+          leftBytes + this.node.disk.dirtyBytes,
+        );
         freeBytes ??= free;
         if (free !== undefined && free < dueBytes) {
           const nowMs = env.clock.monotonicMs();

@@ -1,0 +1,69 @@
+/**
+ * Makes replicas wait for checkpoints while the node has more changed rows than its disk can safely take. A waiting replica applies no
+ * entry and proposes no command. A renewal of a key is a few bytes in the log but rewrites the whole value, so only this wait keeps a
+ * stream of small commands from filling the disk.
+ */
+import type { Env } from '../../../env/env.js';
+import { isPlacement } from '../new-group.js';
+import type { DiskSpace } from '../node/disk-space.js';
+import type { GroupHost } from '../replica/group-host.js';
+import { type HostedReplica, unwrittenBytesOf } from '../replica/hosted-replica.js';
+import type { Checkpoints } from './checkpoints.js';
+
+interface GateNode {
+  readonly env: Pick<Env, 'clock'>;
+  readonly host: Pick<GroupHost, 'wake'>;
+  readonly disk: Pick<DiskSpace, 'dirtyBytes' | 'dirtyBytesMax' | 'mayCompact' | 'poll'>;
+  readonly checkpoints: Pick<Checkpoints, 'limitDirtyRows' | 'anyEnded'>;
+}
+
+export class CheckpointGate {
+  /** A replica keeps its place until it has passed, so that one with heavy entries cannot starve the others. */
+  readonly #waiting = new Set<HostedReplica>();
+  #isWriting = false;
+
+  constructor(private readonly node: GateNode) {}
+
+  /** Whether the replica has to wait. If so, it is pumped again after a checkpoint. */
+  holds(replica: HostedReplica): boolean {
+    if (!this.#mustWait(replica)) {
+      if (this.#waiting.size > 0) this.#waiting.delete(replica);
+      return false;
+    }
+    this.#waiting.add(replica);
+    if (!this.#isWriting && this.node.disk.mayCompact) {
+      this.#isWriting = true;
+      // A checkpoint must not begin while entries are being applied.
+      this.node.env.clock.soon(() => void this.#write());
+    }
+    return true;
+  }
+
+  #mustWait(replica: HostedReplica): boolean {
+    const { disk } = this.node;
+    const { dirtyBytesMax } = disk;
+    if (disk.dirtyBytes <= dirtyBytesMax) return false;
+    const isLarge = unwrittenBytesOf(replica) > dirtyBytesMax;
+    // The whole node depends on group 0, so it waits only for a checkpoint of its own, and only if that can be written.
+    if (isPlacement(replica.group)) return isLarge && disk.mayCompact;
+    // While no checkpoint can be written, a leader ignores the rows of other groups, so that it can still serve reads.
+    return isLarge || disk.mayCompact || !replica.isLeader;
+  }
+
+  async #write(): Promise<void> {
+    const { checkpoints, disk } = this.node;
+    checkpoints.limitDirtyRows();
+    const hasWritten = await checkpoints.anyEnded();
+    await disk.poll();
+    this.#isWriting = false;
+    if (hasWritten || disk.dirtyBytes <= disk.dirtyBytesMax) this.wakeAll();
+  }
+
+  /** Also called at each tick, because space can return without a checkpoint. */
+  wakeAll(): void {
+    for (const replica of this.#waiting) {
+      if (replica.closed || !replica.hasWaitingWork) this.#waiting.delete(replica);
+      else this.node.host.wake(replica);
+    }
+  }
+}
