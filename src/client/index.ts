@@ -1,8 +1,6 @@
 /** The entry point of the SDK, which applications import as `railkv/client`. */
 import type { RailkvClient } from './api.js';
 import { guarded } from './arguments/guard.js';
-import { argumentError } from './arguments/shape.js';
-import { SIGNATURES } from './arguments/signatures.generated.js';
 import { connectGrpc } from './grpc/connect.js';
 import type { ConnectOptions, SecurityOptions } from './options.js';
 
@@ -65,7 +63,6 @@ export type * from './types/ticket-types.js';
  */
 export async function connect(options: ConnectOptions & SecurityOptions): Promise<RailkvClient>;
 export async function connect(...args: [ConnectOptions & SecurityOptions]): Promise<RailkvClient> {
-  const error = argumentError('connect', SIGNATURES['connect']!, args);
-  if (error !== undefined) throw error;
-  return await connectGrpc(args[0], guarded);
+  const checked = guarded('connect', (options) => connectGrpc(options as (typeof args)[0], guarded));
+  return (await checked(...args)) as RailkvClient;
 }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { connect } from '../index.js';
 import { PURCHASE, testClient } from '../testing/test-client.js';
-import { argumentError } from './shape.js';
+import { argumentCheck } from './shape.js';
 import { SIGNATURES } from './signatures.generated.js';
 
 const REFERENCE = 'jinghu/G1/2026-12-01/a';
-const faultOf = (call: string, ...args: unknown[]) => argumentError(call, SIGNATURES[call]!, args)?.message;
+const faultOf = (call: string, ...args: unknown[]) => argumentCheck(call, SIGNATURES[call]!)(args)?.message;
 
 test.each([
   ['orders.refund', [REFERENCE, { back: 1 }, { passengerIds: ['a'] }], 'did you mean passengers?'],

@@ -1,6 +1,6 @@
 /** Refuses the calls of an application whose arguments do not fit their declarations. */
 import type { RailkvError } from '../../proto/errors.js';
-import { argumentError } from './shape.js';
+import { argumentCheck } from './shape.js';
 import { SIGNATURES } from './signatures.generated.js';
 
 export type Call = (...args: unknown[]) => unknown;
@@ -9,8 +9,9 @@ export type Call = (...args: unknown[]) => unknown;
 export function guarded(name: string, call: Call): Call {
   const signature = SIGNATURES[name];
   if (signature === undefined) return call; // An internal call has no public declaration.
+  const check = argumentCheck(name, signature);
   return (...args) => {
-    const error = argumentError(name, signature, args);
+    const error = check(args);
     if (error === undefined) return call(...args);
     if (signature.result === 'value') throw error;
     return signature.result === 'promise' ? Promise.reject(error) : failing(error);

@@ -37,22 +37,27 @@ type Fault = (path: string) => RailkvError;
 /** The names that other interfaces and calls have for an option, where the spelling does not lead to it. */
 const OTHER_NAMES: Readonly<Record<string, string>> = { requestId: 'key', key: 'requestId' };
 
-/** Returns the error for the first argument that does not fit. An absent value always fits, because the call knows which ones it needs. */
-export function argumentError(
+type Check = (value: unknown) => Fault | undefined;
+
+/**
+ * Returns a function that finds the error of the first argument that does not fit. An absent value always fits, because the call knows
+ * which ones it needs.
+ */
+export function argumentCheck(
   call: string,
   { parameters }: Signature,
-  args: readonly unknown[],
-): RailkvError | undefined {
-  for (let at = 0; at < args.length; at += 1) {
-    const parameter = parameters[at];
-    const error = parameter
-      ? faultOf(args[at], parameter[1])?.(parameter[0])
-      : surplus(args[at], at, parameters);
-    if (error === undefined) continue;
-    error.message = `${call}: ${error.message}`;
-    return error;
-  }
-  return undefined;
+): (args: readonly unknown[]) => RailkvError | undefined {
+  const checks = parameters.map(([, shape]) => checkOf(shape));
+  return (args) => {
+    for (let at = 0; at < args.length; at += 1) {
+      const check = checks[at];
+      const error = check ? check(args[at])?.(parameters[at]![0]) : surplus(args[at], at, parameters);
+      if (error === undefined) continue;
+      error.message = `${call}: ${error.message}`;
+      return error;
+    }
+    return undefined;
+  };
 }
 
 function surplus(value: unknown, at: number, parameters: Signature['parameters']): RailkvError | undefined {
@@ -64,46 +69,76 @@ function surplus(value: unknown, at: number, parameters: Signature['parameters']
   return invalidArgument('arguments', `argument ${at + 1} would be ignored: ${step}`);
 }
 
-function faultOf(value: unknown, shape: Shape): Fault | undefined {
-  if (value === undefined || value === null || shape === 'any') return undefined;
-  if (!hasKind(value, shape)) return (path) => wrongType(path, value, describe(shape));
-  if (typeof shape === 'string') return undefined;
-  if ('fields' in shape) return fieldFault(value as Record<string, unknown>, shape);
-  if ('anyOf' in shape) return faultOf(value, shape.anyOf.find((each) => hasKind(value, each))!);
+const ANYTHING: Check = () => undefined;
+
+function checkOf(shape: Shape): Check {
+  if (shape === 'any') return ANYTHING;
+  if (typeof shape === 'string')
+    return (value) => (typeof value === shape || value == null ? undefined : wrongKind(value, shape));
+  const variants = 'anyOf' in shape ? shape.anyOf : [shape];
+  const [kinds, checks] = [variants.map(kindOf), variants.map(contentCheck)];
+  return (value) => {
+    if (value === undefined || value === null) return undefined;
+    const kind = Array.isArray(value) ? 'array' : typeof value;
+    for (let at = 0; at < kinds.length; at += 1) if (kinds[at] === kind) return checks[at]!(value);
+    return wrongKind(value, shape);
+  };
+}
+
+const wrongKind =
+  (value: unknown, shape: Shape): Fault =>
+  (path) =>
+    wrongType(path, value, describe(shape));
+const within =
+  (step: string, fault: Fault): Fault =>
+  (path) =>
+    fault(path + step);
+
+function kindOf(shape: Shape): string {
+  if (typeof shape === 'string') return shape;
+  return 'values' in shape ? 'string' : 'items' in shape ? 'array' : 'object';
+}
+
+/** Checks a value that is known to be of the shape's kind. */
+function contentCheck(shape: Shape): Check {
+  if (typeof shape === 'string' || 'anyOf' in shape) return ANYTHING;
+  if ('fields' in shape) return fieldCheck(shape);
   if ('values' in shape)
-    return shape.values.includes(value as string)
-      ? undefined
-      : (path) => invalidArgument(path, `${path} is '${value}': pass ${describe(shape)}`);
-  const inner = 'items' in shape ? shape.items : shape.entries;
-  for (const [at, each] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
-    const fault = faultOf(each, inner);
-    if (fault !== undefined) return (path) => fault(`${path}[${at}]`);
-  }
-  return undefined;
-}
-
-function fieldFault(
-  value: Readonly<Record<string, unknown>>,
-  { fields, returned }: Fields,
-): Fault | undefined {
-  for (const name of Object.keys(value)) {
-    const each = value[name];
-    if (Object.hasOwn(fields, name)) {
-      const fault = faultOf(each, fields[name]!);
-      if (fault !== undefined) return (path) => fault(`${path}.${name}`);
+    return (value) =>
+      shape.values.includes(value as string)
+        ? undefined
+        : (path) => invalidArgument(path, `${path} is '${value as string}': pass ${describe(shape)}`);
+  const check = checkOf('items' in shape ? shape.items : shape.entries);
+  return (value) => {
+    const items = Array.isArray(value) ? value : Object.values(value as object);
+    for (let at = 0; at < items.length; at += 1) {
+      const fault = check(items[at]);
+      if (fault !== undefined) return within(`[${Object.keys(value as object)[at]}]`, fault);
     }
-    // The decoder keeps the fields of a newer node under a name that begins with $.
-    else if (each !== undefined && !returned?.includes(name) && !name.startsWith('$'))
-      return (path) => unknownName(path, name, Object.keys(fields));
-  }
-  return undefined;
+    return undefined;
+  };
 }
 
-function hasKind(value: unknown, shape: Shape): boolean {
-  if (typeof shape === 'string') return typeof value === shape;
-  if ('anyOf' in shape) return shape.anyOf.some((each) => hasKind(value, each));
-  if ('values' in shape) return typeof value === 'string';
-  return typeof value === 'object' && Array.isArray(value) === 'items' in shape;
+function fieldCheck({ fields, returned = [] }: Fields): Check {
+  const checks = new Map<string, Check>(returned.map((name) => [name, ANYTHING]));
+  for (const [name, shape] of Object.entries(fields)) checks.set(name, checkOf(shape));
+  const unknown =
+    (name: string): Fault =>
+    (path) =>
+      unknownName(path, name, Object.keys(fields));
+  return (value) => {
+    const object = value as Readonly<Record<string, unknown>>;
+    for (const name in object) {
+      const check = checks.get(name);
+      if (check === ANYTHING) continue;
+      const fault = check?.(object[name]);
+      if (fault !== undefined) return within(`.${name}`, fault);
+      // A decoded message inherits its defaults, and keeps the fields of a newer node under a name that begins with $.
+      if (!check && object[name] !== undefined && Object.hasOwn(object, name) && !name.startsWith('$'))
+        return unknown(name);
+    }
+    return undefined;
+  };
 }
 
 function describe(shape: Shape): string {
