@@ -15,7 +15,7 @@ async function doctor(clusterLevel: number, text: string, more: string[] = [], s
   return await runWith(['doctor', '--recheck', '0', '--cluster', 'a:1', '--config', config, ...more], {
     cluster: {
       describe: async () => ({ ...sampleCluster, services }),
-      serviceStatus: async () => ({ services: ['notifications'], faults: [] }) as never,
+      serviceStatus: async () => ({ services: ['notifications'], faults: [] }),
       routes: async () => [],
       nodeStatus: async (id: string) => sampleNode(id, [sampleGroup(0, Number(id.slice(1)) as 1, 1)], levels),
     },
