@@ -90,6 +90,11 @@ export class DiskSpace {
     return excessBytes === 0 || WRITES_PER_BYTE * excessBytes <= spareBytes;
   }
 
+  /** Whether the checkpoints of all replicas can be written. */
+  get mayCheckpoint(): boolean {
+    return this.mayCompact && this.fits(this.#atCount.largestBytes);
+  }
+
   /** The most that a compaction may take on in one step. A piece can be twice as large, and still fits while `mayCompact` is true. */
   get pieceBytes(): number {
     return (COMPACT_FACTOR * this.#thresholds.exhaustedBytes) / 3 || Number.POSITIVE_INFINITY;

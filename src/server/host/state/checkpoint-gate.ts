@@ -13,7 +13,7 @@ import type { Checkpoints } from './checkpoints.js';
 interface GateNode {
   readonly env: Pick<Env, 'clock'>;
   readonly host: Pick<GroupHost, 'wake'>;
-  readonly disk: Pick<DiskSpace, 'dirtyBytes' | 'dirtyBytesMax' | 'mayCompact' | 'poll'>;
+  readonly disk: Pick<DiskSpace, 'dirtyBytes' | 'dirtyBytesMax' | 'mayCheckpoint' | 'mayCompact' | 'poll'>;
   readonly checkpoints: Pick<Checkpoints, 'limitDirtyRows' | 'anyEnded'>;
 }
 
@@ -45,9 +45,9 @@ export class CheckpointGate {
     if (disk.dirtyBytes <= dirtyBytesMax) return false;
     const isLarge = unwrittenBytesOf(replica) > dirtyBytesMax;
     // The whole node depends on group 0, so it waits only for a checkpoint of its own, and only if that can be written.
-    if (isPlacement(replica.group)) return isLarge && disk.mayCompact;
-    // While no checkpoint can be written, a leader ignores the rows of other groups, so that it can still serve reads.
-    return isLarge || disk.mayCompact || !replica.isLeader;
+    if (isPlacement(replica.group)) return isLarge && disk.mayCheckpoint;
+    // While a checkpoint lacks space, a leader ignores the rows of other groups, so that it can still serve reads.
+    return isLarge || disk.mayCheckpoint || !replica.isLeader;
   }
 
   async #write(): Promise<void> {

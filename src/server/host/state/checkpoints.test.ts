@@ -76,6 +76,16 @@ describe('the changed rows of a node', () => {
   });
 });
 
+it.each([
+  { why: 'it does not fit', fits: false, splitOrdered: undefined },
+  { why: 'a split is pending', fits: true, splitOrdered: {} },
+])('a requested checkpoint is not written if $why', async ({ fits, splitOrdered }) => {
+  const state = { meta: { applied: { index: 7 } } };
+  const replica = { state, machine: { splitOrdered }, checkpoint: expect.unreachable };
+  const checkpoints = new Checkpoints({ disk: { fits: () => fits } } as never);
+  expect(await checkpoints.ensure(replica as never)).toBe(7);
+});
+
 it('ends the scrub of a replica that closes, so that its view of the database is released', async () => {
   const steps = { next: () => Promise.resolve({ done: false }), return: vi.fn(() => Promise.resolve()) };
   const replica = { group: 1, closed: false, state: { scrub: () => steps } };

@@ -248,12 +248,14 @@ export class Checkpoints {
   /**
    * Starts a checkpoint now, or joins the replica's running one. The store queues concurrent checkpoints of different replicas.
    * If the checkpoint fails, a StoreError halts the replica and any other error ends the process.
-   * @returns the applied index that the checkpoint covers. If it does not fit on the disk, that is the index of the previous one.
+   * @returns the applied index that the checkpoint covers. If none can be written now, that is the index of the previous one.
    */
   ensure(replica: HostedReplica): Promise<LogIndex> {
     const running = this.#running.get(replica);
     if (running !== undefined) return running;
-    if (!this.fits(replica)) return Promise.resolve(replica.state.meta.applied.index);
+    // The rows of a replica whose split waits for space include the effects of the split entry, which is not applied yet.
+    if (replica.machine.splitOrdered !== undefined || !this.fits(replica))
+      return Promise.resolve(replica.state.meta.applied.index);
     const writing = replica.checkpoint().then((index) => {
       this.#running.delete(replica);
       this.completed += 1;
