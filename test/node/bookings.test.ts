@@ -385,6 +385,10 @@ describe('a ticket change', () => {
         paid: 20_000,
         price: 10_000,
         fee: 1_900,
+        fees: [
+          { kind: 'change', percent: 5, amount: 1_000 },
+          { kind: 'refund', percent: 10, amount: 900 },
+        ],
         toPay: 0,
         back: 8_100,
         currency: 'CNY',
