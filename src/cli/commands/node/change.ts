@@ -52,12 +52,12 @@ type ChangeFlags = OptionsOf<typeof drainOptions> &
   OptionsOf<typeof decommissionOptions> & { readonly dryRun?: true };
 
 /** Describes the node after each change. */
-const DONE: Readonly<Record<Verb, (node: string) => string>> = {
+const DONE: Readonly<Record<Verb, (node: string, when: string) => string>> = {
   drain: (node) => `${node} leads no groups and gets no new replicas: it can be stopped`,
-  undrain: (node) => `${node} is active: leaders move back automatically`,
+  undrain: (node, when) => `${node} is active: leaders move back ${when}`,
   decommission: (node) =>
     `${node} has no replicas and is permanently removed: its process exits automatically`,
-  recommission: (node) => `${node} is active again: replicas move back automatically`,
+  recommission: (node, when) => `${node} is active again: replicas move back ${when}`,
 };
 const STATE: Readonly<Record<Verb, NodeState>> = {
   drain: 'draining',
@@ -86,13 +86,15 @@ export async function changeNode(
       return present(id, { state: 'removed', changed: false, human: `nothing to do: ${id} was removed\n` });
     throw error;
   }
+  const isPaused =
+    STATE[verb] === 'active' && (await client.operations.settings(invocation.call)).maintenance?.on === true;
   // --lost may be added to a decommission in progress. That counts as a new change unless the node was already declared lost.
   const already = stateOf(plan.node) === STATE[verb] && (values.lost !== true || plan.node?.lost === true);
   const running = plan.operatorId;
   if (!already || outageOf(plan) !== '') await printPlan(invocation, verb, id, plan);
   refuseOutage(plan, values, already ? `${id} is drained, but must not be stopped` : 'nothing was changed');
   if (already && running === 0)
-    return present(id, { ...of(plan), human: `nothing to do: ${describeDone(verb, id, plan)}\n` });
+    return present(id, { ...of(plan), human: `nothing to do: ${describeDone(verb, id, plan, isPaused)}\n` });
   if (values.dryRun === true)
     return present(id, {
       ...of(plan),
@@ -150,7 +152,7 @@ export async function changeNode(
     state: verb === 'decommission' ? 'removed' : STATE[verb],
     changed: !already,
     outage: outageOf(last),
-    human: `${invocation.colours.green('done')} ${describeDone(verb, id, last)}${took}\n`,
+    human: `${invocation.colours.green('done')} ${describeDone(verb, id, last, isPaused)}${took}\n`,
     ...(next !== undefined && { next }),
   });
 }
@@ -163,9 +165,10 @@ function refuseOutage(answer: Answer, { allowOutage }: ChangeFlags, state: strin
     throw new CommandFailed('WOULD_STOP_SALES', `${outageOf(answer)}: ${state}`);
 }
 
-function describeDone(verb: Verb, id: string, answer: Answer): string {
+function describeDone(verb: Verb, id: string, answer: Answer, isPaused: boolean): string {
   const { groups, leaders } = answer.arithmetic ?? new pb.QuorumArithmetic();
-  if (verb !== 'drain' || groups.every(({ goesOn }) => goesOn === true)) return DONE[verb](id);
+  if (verb !== 'drain' || groups.every(({ goesOn }) => goesOn === true))
+    return DONE[verb](id, isPaused ? 'after railkv maintenance off' : 'automatically');
   const leads = leaders
     ? `still leads ${plural(leaders, 'group')} that no other node can lead`
     : 'leads no groups';

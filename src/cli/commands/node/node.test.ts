@@ -414,3 +414,18 @@ describe('railkv maintenance, operator, group why and line', () => {
     expect(ran.stderr).toContain('jinghu');
   });
 });
+
+describe.each(['undrain', 'recommission'] as const)('railkv node %s', (verb) => {
+  it.each([
+    [false, 'move back automatically'],
+    [true, 'move back after railkv maintenance off'],
+  ])('promises moves only if they can happen (maintenance: %s)', async (on, expected) => {
+    const operations: Operations = {
+      [verb]: () => answer({}),
+      settings: () => Promise.resolve({ maintenance: { on } }),
+    };
+    const ran = await runWith(['node', verb, 'n2', '--cluster', '127.0.0.1:1'], { operations });
+    expect(ran.code, ran.stderr).toBe(EXIT.ok);
+    expect(ran.stdout).toContain(expected);
+  });
+});
