@@ -35,13 +35,17 @@ export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void
         next: 'give --out another file',
       },
     );
+  writePrivate(path, formatPlanFile(plan, nowMs), { flush: true });
+}
+
+export function formatPlanFile(plan: RecoveryPlan, nowMs: number): string {
   const file: PlanFile = {
     railkvRecoveryPlan: plan.format ?? FIRST_RECOVERY_PLAN_FORMAT,
     madeAt: new Date(nowMs).toISOString(),
     plan,
     sha256: checksum(plan),
   };
-  writePrivate(path, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
+  return `${JSON.stringify(file, undefined, 2)}\n`;
 }
 
 /** @throws UsageError if the file is unreadable, is not a plan, has a newer format, or fails its checksum */

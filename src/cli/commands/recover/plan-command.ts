@@ -4,7 +4,7 @@
  */
 
 import type { Command } from '@commander-js/extra-typings';
-import { planOrFail, writePlan } from '../../../ops/recovery/plan-file.js';
+import { formatPlanFile, planOrFail, writePlan } from '../../../ops/recovery/plan-file.js';
 import { isEmptyPlan } from '../../../ops/recovery/plan-types.js';
 import type { Surveyed } from '../../../ops/recovery/survey.js';
 import { EXIT } from '../../../proto/exit-codes.js';
@@ -26,7 +26,10 @@ export function addPlan(recover: Command, cli: Cli) {
     .command('plan')
     .description('Show which replica each group would continue from, and what may be lost. Changes nothing.')
     .option('--lost <node,...>', 'nodes whose disks are permanently lost', commaList)
-    .option('--out <file>', 'file to write the plan to (default: ./recovery-plan-EPOCH.json)');
+    .option(
+      '--out <file>',
+      'file to write the plan to, or - for standard output (default: ./recovery-plan-EPOCH.json)',
+    );
   const command = clusterOptions(own);
   addExamples(command, ['railkv recover plan --lost n2,n3'], WHEN);
   command.action((values) => cli.run(command, 'reads', (invocation) => makePlan(invocation, values)));
@@ -69,10 +72,18 @@ async function makePlan(invocation: Invocation, values: OptionsOf<typeof addPlan
   if (isEmptyPlan(plan))
     return { human: `${shown}nothing to recover\n`, json: { ...planJson(plan), file: null } };
   const file = values.out ?? `recovery-plan-${plan.recoveryEpoch}.json`;
+  const advice = `read it, ${plan.lostNodes.length > 0 ? 'make sure that the lost nodes stay off, ' : ''}then`;
+  if (file === '-') {
+    const content = formatPlanFile(plan, invocation.terminal.now());
+    invocation.note(
+      `${renderPlan(plan, survey, invocation.asideColours)}nothing was changed; save the plan in a file, ${advice} pass it to railkv recover apply\n`,
+    );
+    return { human: Buffer.from(content), json: { ...planJson(plan), file: null, content } };
+  }
   writePlan(file, plan, invocation.terminal.now());
   return {
     human: `${shown}written to ${file}; nothing was changed\n`,
-    next: `read it, ${plan.lostNodes.length > 0 ? 'make sure that the lost nodes stay off, ' : ''}then: railkv recover apply ${shellWord(file)}`,
+    next: `${advice}: railkv recover apply ${shellWord(file)}`,
     json: { ...planJson(plan), file },
   };
 }

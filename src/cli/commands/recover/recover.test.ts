@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type GroupStatus, type NodeStatus, RailkvError } from '../../../client/index.js';
 import { temporaryFolder } from '../../../env/testing/temporary-folder.js';
+import { readPlan } from '../../../ops/recovery/plan-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { each, type FakeApis, FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
@@ -45,6 +46,14 @@ describe('railkv recover', () => {
     expect(ran.stdout).toContain('n2 n3');
     expect(ran.stdout).toContain('nothing was changed');
     expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ plan: { lostNodes: ['n2', 'n3'] } });
+  });
+
+  it('prints only the plan file on standard output with --out -', async () => {
+    const ran = await run(['plan', '--lost', 'n2,n3', '--out', '-'], survivor());
+    expect(ran.code, ran.stderr).toBe(EXIT.ok);
+    expect(ran.stderr).toContain('term 4, index 9');
+    writeFileSync(file, ran.stdout);
+    expect(readPlan(file).lostNodes).toEqual(['n2', 'n3']);
   });
 
   it.each([
