@@ -20,7 +20,8 @@ export const namingOf = (
   { issuer, subjectClaim = 'sub', clientId }: NamingSource,
   nameKey: string,
 ): Record<NamingSetting, string> => ({
-  'web.oidc.issuer': issuer.replace(/\/$/, ''),
+  // Discovery ignores only a slash after the host. A slash after a path means that the provider's issuer, and every name, has changed.
+  'web.oidc.issuer': issuer.replace(/^(https?:\/\/[^/]+)\/$/, '$1'),
   'web.oidc.subjectClaim': subjectClaim,
   // Some providers give each client its own values of `sub`.
   'web.oidc.clientId': subjectClaim === 'sub' ? clientId : '',
