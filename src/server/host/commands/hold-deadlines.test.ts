@@ -20,8 +20,11 @@ function group() {
       return 'ok';
     },
   } as unknown as HostedReplica;
+  const timers: (() => void)[] = [];
+  const queue = { replica, size: 0 };
   const node = {
-    env: { clock: { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.aheadMs } },
+    env: { clock: { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.aheadMs, after: (_: number, run: () => void) => timers.push(run) } },
+    registry: { tickets: () => queue },
     config: { nodeId: 'n1' },
     view: {},
     disk: { exhausted: false },
@@ -37,8 +40,22 @@ function group() {
   const run = (untilMs: number): void => {
     for (; clock.nowMs <= untilMs; clock.nowMs += 500) deadlines.tick([]);
   };
-  return { clock, expired, deadlines, run };
+  const pause = (): void => timers.shift()?.();
+  return { clock, expired, deadlines, run, pause, queue };
 }
+
+it('due work continues without a tick, but not ahead of a waiting command', () => {
+  const { expired, run, pause, queue } = group();
+  run(10_000);
+  pause();
+  expect(expired).toHaveLength(2);
+  queue.size = 1;
+  pause();
+  expect(expired).toHaveLength(2);
+  queue.size = 0;
+  pause();
+  expect(expired).toHaveLength(3);
+});
 
 it('an expiry delayed by a clock an hour ahead is retried after a second, not after an hour', () => {
   const { clock, expired, run } = group();

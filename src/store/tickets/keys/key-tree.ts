@@ -51,6 +51,8 @@ export const NOTHING_SWEPT: Swept = { forgottenMs: 0, removedRevision: 0 };
 
 /** A tree is flushed early if it has more dirty nodes than this, because encoding this many already takes tens of milliseconds. */
 const DIRTY_NODES_MAX = 2_048;
+/** The same holds for this many bytes, which a few leaves with large values reach. */
+const DIRTY_BYTES_MAX = 8 * 2 ** 20;
 
 const NO_ROWS = digestToText(EMPTY_BUCKET);
 
@@ -63,6 +65,8 @@ export class KeyTree {
   readonly #root: KeyNode;
   /** The number of nodes that the next `flush` has to encode. */
   dirtyNodes = 0;
+  /** An upper bound of their size. */
+  #dirtyBytes = 0;
 
   /**
    * @param low the lower bound of the group's keys
@@ -181,6 +185,7 @@ export class KeyTree {
   /** See `TreeEntry` for the parameters. */
   set(key: string, value: string, sweepMs = 0, revision = 0, expiresMs = 0, lock = '', ttlMs = 0): void {
     this.budget.charge(0, value.length + lock.length);
+    this.#dirtyBytes += value.length;
     this.#edit(key, (leaf) => {
       const at = leaf.positionOf(key);
       if (leaf.keys[at] !== key) leaf.insert(at, key, value);
@@ -323,6 +328,7 @@ export class KeyTree {
     if (node.isDirty) return;
     node.isDirty = true;
     this.dirtyNodes += 1;
+    this.#dirtyBytes += node.bytes;
   }
 
   /** Cuts the tree before a key and writes both parts. This object keeps the lower part, and must not be changed afterwards. */
@@ -350,7 +356,8 @@ export class KeyTree {
 
   /** @param onlyIfLarge flush only if many nodes are dirty. This avoids re-encoding the top nodes, which every command changes. */
   flush(onlyIfLarge = false): void {
-    if (onlyIfLarge && this.dirtyNodes <= DIRTY_NODES_MAX) return;
+    if (onlyIfLarge && this.dirtyNodes <= DIRTY_NODES_MAX && this.#dirtyBytes <= DIRTY_BYTES_MAX) return;
+    this.#dirtyBytes = 0;
     if (this.#root.isDirty && !sameBucketDigest(this.#write(this.#root), this.#bucket.digest))
       fail('the digests in the key tree do not add up to the digest of its rows');
   }
