@@ -5,7 +5,6 @@
  */
 import type { Env } from '../../../env/env.js';
 import { isPlacement } from '../new-group.js';
-import type { DiskSpace } from '../node/disk-space.js';
 import type { GroupHost } from '../replica/group-host.js';
 import { type HostedReplica, unwrittenBytesOf } from '../replica/hosted-replica.js';
 import type { Checkpoints } from './checkpoints.js';
@@ -13,7 +12,13 @@ import type { Checkpoints } from './checkpoints.js';
 interface GateNode {
   readonly env: Pick<Env, 'clock'>;
   readonly host: Pick<GroupHost, 'wake'>;
-  readonly disk: Pick<DiskSpace, 'dirtyBytes' | 'dirtyBytesMax' | 'mayCheckpoint' | 'mayCompact' | 'poll'>;
+  readonly disk: {
+    readonly dirtyBytes: number;
+    readonly dirtyBytesMax: number;
+    readonly mayCheckpoint: boolean;
+    readonly mayCompact: boolean;
+    poll(): Promise<void>;
+  };
   readonly checkpoints: Pick<Checkpoints, 'limitDirtyRows' | 'anyEnded'>;
 }
 
