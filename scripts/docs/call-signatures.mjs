@@ -1,5 +1,6 @@
 // Derives the table with which the SDK checks its arguments from the declarations of its calls. src/client/arguments/shape.ts
 // describes the format.
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 
@@ -20,6 +21,29 @@ const variantsOf = (type) =>
     ({ flags }) => !(flags & (ts.TypeFlags.Undefined | ts.TypeFlags.Null | ts.TypeFlags.Never)),
   );
 const isOptional = ({ flags }) => (flags & ts.SymbolFlags.Optional) !== 0;
+
+const sources = new Map();
+
+/** Returns the fields of a declared interface that are tagged as internal. A result has them, but only the source declares them. */
+function internalFields(declared) {
+  if (!declared || !ts.isInterfaceDeclaration(declared)) return [];
+  const path = declared.getSourceFile().fileName.replace(/\/dist\/(src\/.*)\.d\.ts$/, '/$1.ts');
+  if (!existsSync(path)) return [];
+  const source = sources.getOrInsertComputed(path, () =>
+    ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest, true),
+  );
+  return source.statements
+    .filter((each) => ts.isInterfaceDeclaration(each) && each.name.text === declared.name.text)
+    .flatMap(({ members }) => members)
+    .filter((member) => ts.getJSDocTags(member).some(({ tagName }) => tagName.text === 'internal'))
+    .map(({ name }) => name.text);
+}
+
+function fieldsOfResult(result) {
+  const fields = result.getProperties();
+  const interfaces = unique(fields.map(({ declarations }) => declarations?.[0]?.parent));
+  return [...fields.map(({ name }) => name), ...interfaces.flatMap(internalFields)];
+}
 
 class Declarations {
   /** The object types that occur anywhere in the result of a call. */
@@ -70,9 +94,7 @@ class Declarations {
       isPicked
         ? fields.every((own) => result.getProperty(own.name)?.declarations?.[0] === own.declarations?.[0])
         : this.checker.isTypeAssignableTo(result, type);
-    return [...this.#returned]
-      .filter(fits)
-      .flatMap((result) => result.getProperties().map(({ name }) => name));
+    return [...this.#returned].filter(fits).flatMap(fieldsOfResult);
   }
 
   /** Returns one shape for the values of any of the types. The variants that are objects are merged into one. */

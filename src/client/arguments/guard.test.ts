@@ -42,6 +42,10 @@ test('a result may be passed with all its fields, and an absent value is no inpu
   expect(faultOf('orders.updateContact', { email: 'a@b.example', mailWaits: true })).toBeUndefined();
 });
 
+test('a result may be passed with the fields that its published type omits', () => {
+  expect(faultOf('tickets.publish', { run: PURCHASE.offer.run, sourceRecord: {} })).toBeUndefined();
+});
+
 test('every call refuses an unknown option and a surplus argument, in the way that it reports other errors', async () => {
   const { application, cluster } = await testClient();
   const before = cluster.calls.length;
