@@ -318,7 +318,8 @@ export class Kv {
   /**
    * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
    * run.
-   * @param key The error's `metadata.key`. For a transaction, any key that it names will do. While the cluster's level is below 33, only the first does.
+   * @param key The error's `metadata.key`. For a transaction, any key that it names will do. If it was sent below cluster level 33,
+   *   only the first does, also after the upgrade.
    * @param requestId The error's `metadata.requestId`.
    * @throws RailkvError REQUEST_EXPIRED if the id was generated and has expired. Read the key in that case. An id of your own can be
    *   settled for 24 hours.
