@@ -210,7 +210,7 @@ async function settlementResult(
     case 'never':
       throw new CommandFailed(
         'ABANDONED',
-        `the request for ${reference} was not applied, and never will be`,
+        `this caller's request for ${reference} was not applied, and never will be`,
         {
           next: 'send it again with a new request id (leave --request-id out)',
           metadata: { outcome: 'never' },

@@ -248,7 +248,7 @@ function settlementResult(settlement: KvSettlement, key: string, requestId: stri
     case 'never':
       throw new CommandFailed(
         'ABANDONED',
-        `request ${requestId} on '${key}' was not applied, and never will be`,
+        `this caller's request ${requestId} on '${key}' was not applied, and never will be`,
         {
           metadata: { outcome: 'never' },
         },
