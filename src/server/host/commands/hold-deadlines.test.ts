@@ -23,7 +23,13 @@ function group() {
   const timers: (() => void)[] = [];
   const queue = { replica, size: 0 };
   const node = {
-    env: { clock: { monotonicMs: () => clock.nowMs, wallMs: () => clock.nowMs + clock.aheadMs, after: (_: number, run: () => void) => timers.push(run) } },
+    env: {
+      clock: {
+        monotonicMs: () => clock.nowMs,
+        wallMs: () => clock.nowMs + clock.aheadMs,
+        after: (_: number, run: () => void) => timers.push(run),
+      },
+    },
     registry: { tickets: () => queue },
     config: { nodeId: 'n1' },
     view: {},
