@@ -3,7 +3,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ConnectOptions, connect, type RailkvClient, type TlsOptions } from '../../src/client/index.js';
+import { connectGrpc as connect } from '../../src/client/grpc/connect.js';
+import type { ConnectOptions, RailkvClient, TlsOptions } from '../../src/client/index.js';
 import { fail } from '../../src/env/invariant.js';
 import { freePort } from '../../src/ops/local-cluster/ports.js';
 import { certificatesFor, operatorTls } from './certificates.js';

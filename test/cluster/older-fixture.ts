@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { connect } from '../../src/client/index.js';
+import { connectGrpc as connect } from '../../src/client/grpc/connect.js';
 import { restoreKey } from '../../src/rules/cluster/restore-record.js';
 import { until } from '../until.js';
 import { LONG_TIMEOUTS, railkvInProcess } from './faults/in-process.js';

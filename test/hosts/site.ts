@@ -1,7 +1,8 @@
 /** The deployment on the test hosts, as its operator sees it on `admin`: the manual's procedures, the railkv command and the SDK. */
 
 import { existsSync, readFileSync } from 'node:fs';
-import { connect, type RailkvClient } from '../../src/client/index.js';
+import { connectGrpc as connect } from '../../src/client/grpc/connect.js';
+import type { RailkvClient } from '../../src/client/index.js';
 import type { Said } from '../cluster/faults/command-line.js';
 import { railkvInProcess } from '../cluster/faults/in-process.js';
 import { eventually } from '../eventually.js';

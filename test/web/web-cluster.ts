@@ -2,7 +2,8 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, type RailkvClient } from '../../src/client/index.js';
+import { connectGrpc as connect } from '../../src/client/grpc/connect.js';
+import type { RailkvClient } from '../../src/client/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { railkv, type Said, type Watched } from '../cluster/faults/command-line.js';
 import { freePorts } from '../cluster/node-processes.js';

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { CliHost } from '../../../src/cli/host.js';
 import { runCli } from '../../../src/cli/program.js';
 import { processTerminal, type Terminal } from '../../../src/cli/terminal.js';
-import { connect } from '../../../src/client/index.js';
+import { connectGrpc as connect } from '../../../src/client/grpc/connect.js';
 import { versionAt } from '../../../src/ops/launch/package-root.js';
 import { projectRoot } from '../project-root.js';
 import { RAILKV, type RunOptions, type Said } from './command-line.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { connect } from '../../../client/index.js';
+import { connectGrpc as connect } from '../../../client/grpc/connect.js';
 import { endProcess } from '../../../env/end-process.js';
 import { hostScratchListener, type ListenerHost } from '../../../server/main/scratch-listener.js';
 import { type RehearsalPlan, rehearse } from './rehearsal.js';
