@@ -271,14 +271,16 @@ describe('settings', () => {
     });
   });
 
-  it('send the sales mode to every node, and keep the old row encoding while it is open', () => {
+  it('send the sales mode to every node, and keep the old row encoding until one is chosen', () => {
     const store = new MemoryBucket();
     const machine = bootstrapped(store);
     const follower = new PlacementView();
     follower.applyDelta(new pb.PlacementDelta(machine.view.delta(0)));
-    settings(machine, { arrivingMax: 9, sales: salesToWire('open') });
+    settings(machine, { arrivingMax: 9 });
     expect(machine.revision).toBe(follower.revision);
     expect(settingsToRow(machine.settings).sales).toBe(0);
+    settings(machine, { sales: salesToWire('open') });
+    expect(settingsToRow(machine.settings).sales).toBe(salesToWire('open'));
     settings(machine, { sales: salesToWire('paid') });
     follower.applyDelta(new pb.PlacementDelta(machine.view.delta(follower.revision)));
     expect([follower.sales, machine.cluster('n1').sales]).toEqual(['paid', salesToWire('paid')]);
