@@ -79,7 +79,7 @@ const workbooks: TargetFactory = async (folder) => {
   const archive = await ZipArchive.open(packed);
   const parts: Record<string, Buffer> = {};
   for (const [name, entry] of archive.entries)
-    if (/^xl\/(?!theme)/.test(name)) parts[name] = await buffer(archive.read(entry));
+    if (/^(_rels|xl)\/(?!theme)/.test(name)) parts[name] = await buffer(archive.read(entry));
   const whole = fileSample(join(folder, 'fares.xlsx'), packed, loadFares);
   const samples = Object.entries(parts).map(([name, content]) =>
     sample(name, content, (input) => whole.parse(zipOf({ ...parts, [name]: input }))),

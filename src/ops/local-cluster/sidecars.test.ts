@@ -64,10 +64,10 @@ it('reports the error with which the services exited, and its next step', async 
   expect(problem?.message).toMatch(/not served: fares.csv:2: no fare\nfares.csv:3: no class \(USAGE\)$/);
 });
 
-it('turns on notifications for a new cluster, but keeps the sales mode of one that requires payment', async () => {
+it('turns on notifications for a new cluster, unless its file states a sales mode', async () => {
   const set: unknown[] = [];
-  for (const sales of ['open', 'paid'] as const) {
-    const around = aroundOf({ cluster: { sales }, services: { bank: {} } });
+  for (const sales of [undefined, 'open', 'paid'] as const) {
+    const around = aroundOf({ cluster: { ...(sales && { sales }) }, services: { bank: {} } });
     const client = fakeClient({
       cluster,
       operations: {
@@ -80,7 +80,7 @@ it('turns on notifications for a new cluster, but keeps the sales mode of one th
     await around.start(client, true).catch(() => {});
     await around.stop();
   }
-  expect(set).toEqual([['open', { sales: 2 }]]);
+  expect(set).toEqual([[undefined, { sales: 2 }]]);
 });
 
 it('starts although the cluster is too busy to respond, and reports that the services may be unavailable', async () => {

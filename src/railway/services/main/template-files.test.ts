@@ -65,7 +65,10 @@ it.each<[string | Buffer, string]>([
   ['On\n<p>{train}</p>', ':2: <p> is HTML'],
   ['{\\rtf1\\ansi On}', ':1: the file is rich text'],
   ['On\nCaf\ufffd', ':2: the line has a control character or a garbled one'],
-  [Buffer.from('PK\x03\x04\0\0\xff', 'latin1'), ':1: the file is not plain text'],
+  [
+    Buffer.from('PK\x03\x04\0\0\xff', 'latin1'),
+    ':1: the file is a workbook, an office document or a zip archive',
+  ],
   [Buffer.concat([Buffer.from('It’s on\n'), Buffer.from([0x92])]), ':2: the text is not UTF-8'],
   [iconv.encode('On\nВаши билеты', 'windows-1251'), ':2: the text is not UTF-8'],
 ])('the template %j is rejected with its line and cause', (content, diagnostic) => {
