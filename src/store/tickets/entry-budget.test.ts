@@ -121,7 +121,8 @@ describe('overdue holds', () => {
     train.send(...holds(5, { run: OTHER, holdMs: MINUTE + 1 }));
     applyOne(train.replica, T0 + 2 * MINUTE, []);
     expect(train.replica.run(OTHER).requests.firstHold()).toBeUndefined();
-    expect(train.replica.run().requests.firstHold()).toBeDefined();
+    const { held } = train.replica.run().classes.get('second')!;
+    expect(held[0]).toBe(1_000 - (256 - 5));
   });
 
   it('are ended by a purchase that needs their seats, or it waits without a record', () => {

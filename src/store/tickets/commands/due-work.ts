@@ -13,7 +13,7 @@ import type { Run } from '../runs/run.js';
 import { continuePass } from './amendment-pass.js';
 import type { Applying } from './applying.js';
 import { visitByDeadline } from './due-by-deadline.js';
-import { endOverdue } from './holds.js';
+import { endOverdue, hasOverdue } from './holds.js';
 import { serveWaitlist } from './links/waiting.js';
 
 /**
@@ -28,23 +28,34 @@ export function doDueWork(at: Applying): void {
     visitByDeadline(at);
     return;
   }
-  const due = state.dueRuns.dueBy(at.nowMs, ENTRY_DUE_RUNS_MAX);
-  for (const bucket of due) {
-    takeTurn(at, state.runs.get(bucket), due.length);
+  const due = state.dueRuns.dueBy(at.nowMs, ENTRY_DUE_RUNS_MAX).map((bucket) => state.runs.get(bucket));
+  let expiresLeft = ENTRY_EXPIRES_MAX;
+  for (const run of due) {
+    expiresLeft -= takeTurn(at, run, due.length);
     if (state.budget.isSpent) return;
   }
+  // The runs with many overdue holds get the shares that the others have not used.
+  for (const run of due)
+    if (expiresLeft > 0 && !state.budget.isSpent && run.plan !== undefined && hasOverdue(at, run))
+      expiresLeft -= expire(at, run, expiresLeft);
 }
 
-function takeTurn(at: Applying, run: Run, shares: number): void {
+/** @returns how many holds it has ended */
+function takeTurn(at: Applying, run: Run, shares: number): number {
   const { state } = at;
   const share = (limit: number): number => Math.ceil(limit / shares);
   if (run.plan === undefined) {
     state.budget.charge(clearRows(state, run, share(ENTRY_ROW_DELETES_MAX)));
-    return;
+    return 0;
   }
   state.chargeRun(run);
   if (run.hasPass) continuePass(at, run, share(ENTRY_ADJUSTS_MAX));
-  endOverdue(at, run, share(ENTRY_EXPIRES_MAX));
+  return expire(at, run, share(ENTRY_EXPIRES_MAX));
+}
+
+function expire(at: Applying, run: Run, max: number): number {
+  const ended = endOverdue(at, run, max);
   serveWaitlist(at, run);
-  state.endTurn(run);
+  at.state.endTurn(run);
+  return ended;
 }

@@ -36,9 +36,11 @@ export function hasOverdue({ nowMs }: Applying, run: Run): boolean {
 /**
  * Ends the run's overdue blocks, and then its overdue holds in the order of their deadlines.
  * @param max how many holds it may end. Each seat of a block counts as one, because releasing it costs about as much.
+ * @returns how many it has ended
  */
-export function endOverdue(at: Applying, run: Run, max: number): void {
-  for (let left = max; left > 0 && hasOverdue(at, run); left -= 1) {
+export function endOverdue(at: Applying, run: Run, max: number): number {
+  let left = max;
+  for (; left > 0 && hasOverdue(at, run); left -= 1) {
     const block = run.blocks.nextToEnd;
     if (block !== undefined && block.untilMs <= at.nowMs) {
       left -= block.seats.length;
@@ -47,4 +49,5 @@ export function endOverdue(at: Applying, run: Run, max: number): void {
     } else expireHold(at, run, run.requests.firstHold() ?? fail('a run has no overdue hold'));
   }
   at.state.noteDue(run);
+  return max - left;
 }
