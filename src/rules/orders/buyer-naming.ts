@@ -28,7 +28,7 @@ export const namingOf = (
   'web.nameKey': nameKey,
 });
 
-/** @param known A fingerprint whose last part stands in for a key that the caller cannot read. */
+/** @param known A fingerprint whose last part is used if the caller cannot read the key. */
 export function namingFingerprint(
   source: NamingSource,
   nameKey: string | { readonly known: string },
