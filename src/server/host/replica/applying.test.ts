@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { VERSIONS } from '../../../proto/versions.js';
+import type { ApplyContext } from '../../../store/state/state-machine.js';
 import { APPLY_MS_MAX, ApplyTime } from './apply-time.js';
 import { DEFERRED_MAX } from './apply-turn.js';
 import { Applier, type ApplyingReplica } from './applying.js';
@@ -10,6 +11,8 @@ import type { ReplicaHost } from './replica-host.js';
 interface Applying {
   readonly applier: Applier<never>;
   readonly take: (index: number) => void;
+  /** The indexes of the entries that were allowed to defer their work. */
+  readonly deferring: number[];
   readonly runTurn: () => void;
 }
 
@@ -22,15 +25,18 @@ function replicaWith(commit: number, isLeader = false): Applying {
   const host = {
     backlogTime,
     wake: () => {},
+    afterTurn: () => {},
     applyTime,
     node: {
       env: { clock },
-      config: { versions: VERSIONS },
+      config: { versions: VERSIONS, limits: { longEntryBytes: 0 } },
       disk: { needsExactRows: () => false },
       checkpointGate: { holds: () => false },
     },
   };
-  const apply = (): [] => {
+  const deferring: number[] = [];
+  const apply = ({ index, defersWork }: ApplyContext): [] => {
+    if (defersWork) deferring.push(index);
     nowMs += BACKLOG_MS_MIN;
     return [];
   };
@@ -41,7 +47,7 @@ function replicaWith(commit: number, isLeader = false): Applying {
     isLeader,
     applied: { index: 0, term: 1 },
     machine: { missing: () => [], apply },
-    inFlight: new InFlight(),
+    inFlight: Object.assign(new InFlight(), { awaits: () => isLeader }),
     digestTurn: { applied: () => {} },
     halt: expect.unreachable,
   };
@@ -52,6 +58,7 @@ function replicaWith(commit: number, isLeader = false): Applying {
   );
   return {
     applier,
+    deferring,
     take: (index) => applier.take([{ index, term: 1, type: 'normal', data: new Uint8Array(0) }]),
     runTurn() {
       backlogTime.nextTurn();
@@ -90,6 +97,13 @@ it.each([true, false])('heavy entries that commit together take several turns (l
   expect(applier.applied.index).toBe(perTurn);
   runTurn();
   expect(applier.applied.index).toBe(2 * perTurn);
+});
+
+it('a leader defers the work of only the last entry, so that the work of many does not add up in one turn', () => {
+  const { take, runTurn, deferring } = replicaWith(3, true);
+  for (const index of [1, 2, 3]) take(index);
+  runTurn();
+  expect(deferring).toEqual([3]);
 });
 
 it('a replica that got no time in one turn is the first in the next', () => {

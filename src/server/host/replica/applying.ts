@@ -198,7 +198,8 @@ export class Applier<Answer> {
         index,
         term,
         needsAnswers,
-        defersWork: needsAnswers && this.isLong(data),
+        // Deferred work is not timed, so only one entry of a turn may leave any.
+        defersWork: needsAnswers && this.isLong(data) && entry === this.#queue.at(-1),
         countOrder: this.replica.isLeader && term === this.replica.term ? node.orderCounts.count : undefined,
       };
       const answers = machine.apply(context, data);
