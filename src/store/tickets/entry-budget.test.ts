@@ -171,6 +171,39 @@ describe('overdue holds', () => {
       'sold',
     ]);
   });
+
+  const outcomeOf = (train: Train, command: pb.Command.$Properties) => {
+    const [answer] = applyOne(train.replica, T0 + 2 * MINUTE, [command]).answers;
+    return postponementOf(answer!) ?? answer!.refusal?.reason ?? 'done';
+  };
+
+  /** The due work of the next entry ends only the holds of the first segment. */
+  function fullFromSecondStop(): Train {
+    const train = new Train({ coaches: coaches(1, 60) });
+    train.send(...holds(256, { to: 1 }), ...holds(300, { from: 1, holdMs: MINUTE + 1 }));
+    return train;
+  }
+  const waiter = (name: string) => wait(name, { from: 1, holdMs: 10 * MINUTE });
+
+  it.each([
+    ['any seats', setBlock({}, { count: 32 })],
+    ['a named seat', setBlock({ seats: ['1-1A'] })],
+  ])('are ended by a block that needs %s', (_, block) => {
+    expect(outcomeOf(fullFromSecondStop(), block)).toBe('done');
+  });
+
+  it('give their seats to a waiter before a block', () => {
+    const train = fullFromSecondStop();
+    train.send(waiter('first'));
+    expect(outcomeOf(train, setBlock({}, { count: 32 }))).toBe('done');
+    expect(train.replica.run().waitlist.size).toBe(0);
+  });
+
+  it('do not keep a waitlist full', () => {
+    const train = fullFromSecondStop();
+    train.send(...times(1_000, (at) => waiter(`w${at}`)));
+    expect(outcomeOf(train, waiter('late'))).toBe('done');
+  });
 });
 
 it('a long waitlist is served over several entries, and no purchase overtakes it', () => {

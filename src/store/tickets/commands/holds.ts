@@ -3,9 +3,12 @@
 import { fail } from '../../../env/invariant.js';
 import { payerLink } from '../../../rules/orders/order-links.js';
 import { weightOfParty } from '../../../rules/orders/passenger-choices.js';
+import { postpone } from '../entry-budget.js';
+import { ENTRY_EXPIRES_MAX } from '../limits.js';
 import { OPEN } from '../orders/money.js';
 import { HELD, heldUntilMs, isWaiting } from '../orders/order.js';
 import { stepFor } from '../orders/order-states.js';
+import type { Result } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
@@ -59,4 +62,29 @@ export function endOverdue(at: Applying, run: Run, max: number): number {
   }
   at.state.noteDue(run);
   return max - left;
+}
+
+/** The refusals that an overdue hold or block can cause. */
+const SHORTAGES: readonly unknown[] = [
+  'SOLD_OUT',
+  'SEAT_TAKEN',
+  'LIMIT_REACHED',
+  'WAITLIST_FULL',
+  'BLOCK_EXISTS',
+];
+/** Ending this many holds costs about as much as a search for seats. */
+const EXPIRES_PER_TRY = 32;
+
+/**
+ * Runs a command that takes seats. If it finds too few, it ends the run's overdue holds and blocks, which the due work may not have
+ * reached, and tries again. The command is postponed if more are overdue than one step may end.
+ */
+export function endingOverdue(at: Applying, run: Run, attempt: () => Result): Result {
+  for (let ended = 0; ; ended += EXPIRES_PER_TRY) {
+    const result = attempt();
+    const lacksSeats = result.refusal && SHORTAGES.includes(result.refusal.reason);
+    if (!lacksSeats || !at.state.budget.isBounded || !hasOverdue(at, run)) return result;
+    if (ended >= ENTRY_EXPIRES_MAX) return postpone('run-busy');
+    endOverdue(at, run, EXPIRES_PER_TRY);
+  }
 }

@@ -11,7 +11,6 @@ import { formatOrderReference } from '../../../rules/orders/order-reference.js';
 import { hasChoices, weightOfParty } from '../../../rules/orders/passenger-choices.js';
 import { ROW_LINKS } from '../../state/key-bytes.js';
 import { postpone } from '../entry-budget.js';
-import { ENTRY_EXPIRES_MAX } from '../limits.js';
 import { linkOf, replacedOrder } from '../orders/link.js';
 import { OPEN, priceOf } from '../orders/money.js';
 import {
@@ -45,27 +44,16 @@ import { companyOf } from '../seats/closest-seats.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { correctionSeatsFor, endCorrected, holdToCorrect } from './correction.js';
-import { endOverdue, hasOverdue } from './holds.js';
+import { endingOverdue } from './holds.js';
 import { exchangeCovered, exchangedOrder, exchangeSeatsFor, type Replaced } from './links/exchange.js';
 import { refuseWaiter, requestTransfer, serveWaitlist } from './links/waiting.js';
 import { refuseBlock, refusePreferences, seatsFor, wishOf } from './purchase-choices.js';
 import { refuseLimit } from './purchase-limit.js';
 import { noteReplacement, ticketsToReplace } from './replacement.js';
 
-/** A purchase that finds no seats first ends the overdue holds and blocks of its run, which the due work may not have reached. */
-export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase): Result {
-  for (let ended = 0; ; ended += EXPIRES_PER_TRY) {
-    const result = tryPurchase(at, run, wanted);
-    const lacksSeats = result.refusal && SHORTAGES.includes(result.refusal.reason);
-    if (!lacksSeats || !at.state.budget.isBounded || !hasOverdue(at, run)) return result;
-    if (ended >= ENTRY_EXPIRES_MAX) return postpone('run-busy');
-    endOverdue(at, run, EXPIRES_PER_TRY);
-  }
-}
+export const purchase = (at: ApplyingCommand, run: Run, wanted: pb.Purchase): Result =>
+  endingOverdue(at, run, () => tryPurchase(at, run, wanted));
 
-const SHORTAGES: readonly unknown[] = ['SOLD_OUT', 'SEAT_TAKEN', 'LIMIT_REACHED'];
-/** Ending this many holds costs about as much as a search for seats. */
-const EXPIRES_PER_TRY = 32;
 /** The search for a party's seats may pass the whole class, and this many seats cost as much as a row of the entry's budget. */
 const SEATS_PER_ROW = 256;
 

@@ -1,6 +1,7 @@
 /** Applies SetBlock, which takes seats off general sale or puts them back, and makes the blocks that a run is published with. */
 import type { pb } from '../../../../proto/index.js';
 import { accessOf } from '../../../../rules/trains/block-access.js';
+import { postpone } from '../../entry-budget.js';
 import { BLOCKS_MAX } from '../../limits.js';
 import {
   type Result,
@@ -15,10 +16,15 @@ import type { Run } from '../../runs/run.js';
 import { ascending, type Block, inPlan, scopeOf } from '../../seats/block.js';
 import { SeatPool } from '../../seats/seat-pool.js';
 import type { Applying } from '../applying.js';
+import { endingOverdue } from '../holds.js';
+import { serveWaitlist } from '../links/waiting.js';
 import { runNotFound } from '../purchase.js';
 import { namedSeats } from '../purchase-choices.js';
 
-export function setBlock(at: Applying, run: Run, { block, count, release }: pb.SetBlock): Result {
+export const setBlock = (at: Applying, run: Run, wanted: pb.SetBlock): Result =>
+  endingOverdue(at, run, () => trySetBlock(at, run, wanted));
+
+function trySetBlock(at: Applying, run: Run, { block, count, release }: pb.SetBlock): Result {
   const { plan, blocks } = run;
   if (plan === undefined || !block) return runNotFound(at, run);
   const { name } = block;
@@ -31,6 +37,7 @@ export function setBlock(at: Applying, run: Run, { block, count, release }: pb.S
       return refuseWith('BLOCK_EXISTS', `the run already has a block ${name}`, { block: name });
     if (plan.cancelled) return refuseCancelled(plan.reason);
     if (run.isAdjusting) return refuseChanging();
+    if (at.state.budget.isBounded && !serveWaitlist(at, run)) return postpone('run-busy');
     const parts = newBlock(run.pool, plan, { block, count, nowMs: at.nowMs, field: 'block' });
     if (!Array.isArray(parts)) return parts;
     for (const { seats } of parts) at.state.chargeChanges(run, seats.length);
