@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { askStatus } from '../../src/health/status.js';
 import type { Step } from '../../src/health/step.js';
 import { pb } from '../../src/proto/index.js';
+import { KEYS as TYPED_KEYS } from '../../src/proto/services.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { spaceThresholds } from '../../src/store/space-budget.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
@@ -11,6 +12,7 @@ import { notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
 import { runOn } from '../sim/site/cli.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
+import { typedCaller } from './typed-caller.js';
 
 /** The disks of these tests are all small enough for the smallest write buffer, so they have the same thresholds. */
 const SCALE = 1 / 64;
@@ -86,6 +88,16 @@ describe('a group whose disks are all full', () => {
     expect(await buy('new')).toBe('ACK_QUORUM_AWAY');
     await leave(PLENTY);
     expect(await buy('new')).toBe('ok');
+  });
+
+  it('says why to a typed call that runs out of time as the last user of its client', async () => {
+    await start();
+    await leave(FULL);
+    const call = typedCaller(() => cluster);
+    const request = { key: 'k', text: 'value', requestId: 'own' };
+    await expect(call(cluster.nodes[0]!, TYPED_KEYS.put, request)).rejects.toMatchObject({
+      reason: 'ACK_QUORUM_AWAY',
+    });
   });
 
   it('still confirms holds, refunds, answers retries of stored orders, and closes sales', async () => {

@@ -220,7 +220,8 @@ export class NodeTypedService implements TypedService {
     const options = { seeds: [OWN_ADDRESS], caller: caller.id };
     const client = await connectOver(transport, this.#clientEnv(), options, this.#routes);
     if (signal.aborted) await client.close();
-    else onAbort(signal, () => void client.close());
+    // The last call must first see why it has ended, or it would fail because its client was closed.
+    else onAbort(signal, () => this.#clientEnv().clock.soon(() => void client.close()));
     return { client, transport };
   }
 
