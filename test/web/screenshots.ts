@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import type { Offer, RailkvClient } from '../../src/client/index.js';
+import { offerIdOf } from '../../src/railway/sales/ids.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { launchBrowser, visit } from './browser.js';
 import { DEFAULT_BUYER, startWebCluster } from './web-cluster.js';
@@ -36,13 +37,13 @@ async function save(name: string, page: Page): Promise<void> {
   process.stdout.write(`docs/images/${name}.webp  ${Math.round(bytes.length / 1_024)} KiB\n`);
 }
 
-/** Takes scattered seats of the first second-class coach, and nearly all business seats, so that the train does not look empty. */
-async function fill(railkv: RailkvClient, offer: Offer): Promise<void> {
+/** Takes scattered places of a class's first coach, and nearly all business seats, so that the train does not look empty. */
+async function fill(railkv: RailkvClient, offer: Offer, scattered: string): Promise<void> {
   const { coaches } = await railkv.tickets.seats(offer);
   const freeIn = (name: string): readonly string[] =>
     coaches.find((coach) => coach.class === name)?.free ?? [];
   const taken = [
-    ...freeIn('second').flatMap((seat, at) => ((at * at) % 13 < 4 ? [{ seat, class: 'second' }] : [])),
+    ...freeIn(scattered).flatMap((seat, at) => ((at * at) % 13 < 4 ? [{ seat, class: scattered }] : [])),
     ...freeIn('business')
       .slice(3)
       .map((seat) => ({ seat, class: 'business' })),
@@ -77,6 +78,20 @@ async function desktop(browser: Browser, shop: string): Promise<void> {
     await page.evaluate(`document.querySelector('#seats').scrollIntoView(); scrollBy(0, -16)`);
     await save('shop-seats', page);
   });
+  await close();
+}
+
+/** The couchettes of the sample's night train, of which some are taken and two are chosen. */
+async function nightTrain(browser: Browser, shop: string, railkv: RailkvClient, date: string): Promise<void> {
+  const { offers } = await railkv.tickets.search({ from: 'VNP', to: 'AOH', date });
+  const offer = offers.find(({ run }) => run.train === 'D701')!;
+  await fill(railkv, offer, 'couchette');
+  const { page, close } = await visit(browser, { height: 780, scale: SCALE });
+  await page.goto(`${shop}/en/book/${offerIdOf(offer)}?class=couchette&passengers=2`);
+  await page.locator('#seats > summary').click();
+  for (const at of [4, 5]) await page.locator('[name=seat]').nth(at).check();
+  await page.evaluate(`document.querySelector('#seats').scrollIntoView(); scrollBy(0, -16)`);
+  await save('night-train', page);
   await close();
 }
 
@@ -159,8 +174,9 @@ try {
     const [, from = '', to = '', date = ''] =
       /trains\?from=(\w+)&amp;to=(\w+)&amp;date=([\d-]+)/.exec(first) ?? [];
     const { offers } = await railkv.tickets.search({ from, to, date });
-    await fill(railkv, offers[0]!);
+    await fill(railkv, offers[0]!, 'second');
     await desktop(browser, cluster.shop);
+    await nightTrain(browser, cluster.shop, railkv, date);
     await phones(browser, cluster.shop);
     await operatorConsole(browser, `${cluster.console}/`, railkv, offers);
     await staffSite(browser, cluster.staff, railkv);
