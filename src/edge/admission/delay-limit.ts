@@ -61,6 +61,14 @@ export class DelayLimit {
   }
 
   /**
+   * Counts a refusal that has taken about as long as a success, because the limit would otherwise shrink with the share of refusals.
+   * A quick one has used little capacity, and would raise the limit too far.
+   */
+  refused(beganMs: number, nowMs: number): void {
+    if (2 * (nowMs - beganMs) >= this.#meanMs) this.#completedMs.push(nowMs);
+  }
+
+  /**
    * @param wasLight Whether the load or the limit was at most the floor when the request began.
    * @param isFlooded Whether the queue in front of the limit is congested.
    */

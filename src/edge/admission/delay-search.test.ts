@@ -1,19 +1,22 @@
 /** Floods a gate in front of a store that works in batches, on a virtual clock. */
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
-import { Gate } from './gate.js';
+import { Gate, type GatePolicy } from './gate.js';
 
 const FIXED = { floor: 16, targetMs: 100, waitingMax: 64, waitMsMax: 1_000 };
 const SEARCHING = { ...FIXED, targetMsMax: 800 };
+
+/** With `refuses`, two of three requests are refused. */
+type Policy = Omit<GatePolicy, 'onRefused'> & { refuses?: 'at once' | 'after their batch' };
 
 /** Returns how long a batch of this size takes. */
 type Cost = (size: number) => number;
 
 /** @returns for each cost in turn, the rate and the mean time in the store during 60 seconds, after 30 in which the gate adapts */
-async function flood(policy: typeof FIXED, perSecond: number, ...costs: Cost[]) {
+async function flood(policy: Policy, perSecond: number, ...costs: Cost[]) {
   const clock = new VirtualClock();
   const gate = new Gate({ ...policy, onRefused() {} }, clock);
-  let [cost, seed, isBusy] = [costs[0]!, 1, false];
+  let [cost, seed, isBusy, served] = [costs[0]!, 1, false, 0];
   let took: number[] = [];
   const waiting: (() => void)[] = [];
   const work = (): void => {
@@ -29,10 +32,13 @@ async function flood(policy: typeof FIXED, perSecond: number, ...costs: Cost[]) 
   };
   const serve = async (): Promise<void> => {
     const beganMs = clock.monotonicMs();
+    const refuses = served++ % 3 === 0 ? undefined : policy.refuses;
+    if (refuses === 'at once') throw new Error('refused');
     await new Promise<void>((resolve) => {
       waiting.push(resolve);
       if (!isBusy) work();
     });
+    if (refuses) throw new Error('refused');
     took.push(clock.monotonicMs() - beganMs);
   };
   const offer = async (seconds: number, rate: number): Promise<void> => {
@@ -66,6 +72,15 @@ it('avoids the longest delay on a machine that more concurrency makes slower', a
   const [found] = await flood(SEARCHING, 500, thrashing);
   expect(found!.rate).toBeGreaterThan(1.15 * longest!.rate);
   expect(found!.ms).toBeLessThan(longest!.ms / 2);
+});
+
+it('keeps its limit if most requests are refused after their work, and does not raise it for quick refusals', async () => {
+  const refusing = { ...FIXED, targetMs: 400, isRefusal: () => true };
+  const [plain] = await flood(refusing, 1_200, batching);
+  const [late] = await flood({ ...refusing, refuses: 'after their batch' }, 1_200, batching);
+  const [early] = await flood({ ...refusing, refuses: 'at once' }, 1_200, batching);
+  expect(3 * late!.rate).toBeGreaterThan(0.95 * plain!.rate);
+  expect(early!.ms).toBeLessThan(1.1 * plain!.ms);
 });
 
 it('gives up a delay that gains nothing, and takes it again when the machine changes', async () => {

@@ -34,6 +34,8 @@ export interface GatePolicy extends DelayPolicy, QueueLimits {
   readonly backlog?: () => number;
   /** Whether an error is the normal result of this work. Other errors are not measured, because they may cost nothing or be timeouts. */
   readonly isResult?: (error: unknown) => boolean;
+  /** Whether an error is a final decision that is not the normal result. See `DelayLimit.refused`. */
+  readonly isRefusal?: (error: unknown) => boolean;
   readonly onRefused: () => void;
 }
 
@@ -120,6 +122,8 @@ export class Gate {
       return await work();
     } catch (error) {
       isMeasured = this.policy.isResult?.(error) === true;
+      if (permit && this.policy.isRefusal?.(error))
+        this.#limit.refused(permit.beganMs, this.clock.monotonicMs());
       throw error;
     } finally {
       partition.requests -= 1;

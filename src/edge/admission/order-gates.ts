@@ -8,6 +8,9 @@ type Limits = Omit<GatePolicy, 'onRefused'>;
 /** The limit of an order service. */
 export const SERVICE_ORDERS = { floor: 128, targetMs: 200, targetMsMax: 800 } as const;
 
+const isRefusal = (error: unknown): boolean =>
+  error instanceof RailkvError && (error.reason === 'SOLD_OUT' || error.reason === 'LIMIT_REACHED');
+
 export class OrderGates {
   readonly sale: Gate;
   /** The gate for buyers whom a waiting room has admitted. It is `sale`, unless it has limits of its own. */
@@ -19,12 +22,11 @@ export class OrderGates {
     clock: Clock,
     onRefused: (work: 'sale' | 'sold-out') => void,
   ) {
-    const gate = (own: Limits): Gate => new Gate({ ...own, onRefused: () => onRefused('sale') }, clock);
+    const gate = (own: Limits): Gate =>
+      new Gate({ ...own, isRefusal, onRefused: () => onRefused('sale') }, clock);
     this.sale = gate(limits.sale);
     this.admitted = limits.admitted ? gate(limits.admitted) : this.sale;
-    const isResult = (error: unknown): boolean =>
-      error instanceof RailkvError && (error.reason === 'SOLD_OUT' || error.reason === 'LIMIT_REACHED');
-    const policy = { ...limits.soldOut, yieldsTo: [this.sale, this.admitted], isResult };
+    const policy = { ...limits.soldOut, yieldsTo: [this.sale, this.admitted], isResult: isRefusal };
     this.soldOut = new Gate({ ...policy, onRefused: () => onRefused('sold-out') }, clock);
   }
 
