@@ -13,6 +13,7 @@ export class SendBuffer {
   #head = 0;
   #bytes = 0;
   #writing = false;
+  #isGathering = false;
   #closed = false;
   #progressMs: number;
 
@@ -20,12 +21,14 @@ export class SendBuffer {
    * @param write Writes one message, and calls `done` when the stream has accepted it.
    * @param mergeBytes Queued messages are merged up to this size.
    * @param nowMs A monotonic clock.
+   * @param gather Delays a write to an idle stream, so that the messages that follow immediately share it.
    */
   constructor(
     private readonly write: (message: Buffer, done: () => void) => void,
     private readonly mergeBytes: number,
     private readonly nowMs: () => number,
     private readonly onDrained: () => void = () => {},
+    private readonly gather: (write: () => void) => void = (write) => write(),
   ) {
     this.#progressMs = nowMs();
   }
@@ -46,7 +49,12 @@ export class SendBuffer {
     if (startsWrite) this.#starts.add(message);
     this.#waiting.push(message);
     this.#bytes += message.length;
-    if (!this.#writing) this.#pump();
+    if (this.#writing || this.#isGathering) return;
+    this.#isGathering = true;
+    this.gather(() => {
+      this.#isGathering = false;
+      if (!this.#closed) this.#pump();
+    });
   }
 
   /** Discards the queued messages and ignores later ones. */

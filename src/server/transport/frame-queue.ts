@@ -12,8 +12,9 @@ export class FrameQueue extends SendBuffer {
     write: (message: Buffer, done: () => void) => void,
     private readonly bytesMax: number,
     nowMs: () => number,
+    gather?: (write: () => void) => void,
   ) {
-    super(write, MERGE_BYTES, nowMs);
+    super(write, MERGE_BYTES, nowMs, undefined, gather);
   }
 
   /**

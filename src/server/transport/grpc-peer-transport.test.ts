@@ -102,6 +102,15 @@ describe('frames between nodes', () => {
     expect(b.frames.length).toBeLessThan(sent.length / 4);
   });
 
+  it('travel in one message if promise callbacks send them one after another', async () => {
+    const [a, b] = [await start('a'), await start('b')];
+    a.knows(b);
+    await until(() => a.connected);
+    for (const group of [1, 2, 3]) await Promise.resolve(a.transport.send('b', message(group)));
+    await until(() => groups(b).length === 3);
+    expect(b.frames).toHaveLength(1);
+  });
+
   it('keep each heartbeat and node report apart from the frames that were queued before it', async () => {
     const [a, b] = [await start('a'), await start('b')];
     a.knows(b);

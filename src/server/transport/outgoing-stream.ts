@@ -37,6 +37,12 @@ const CAUSES_MAX = 16;
 /** A stream that accepts no data for this long is replaced. */
 const STALL_MS = 10_000;
 
+/**
+ * Runs a write once all promise callbacks have run, because those produce the forwarded calls and results one by one. It delays no
+ * frame, because HTTP/2 writes to the socket even later.
+ */
+const afterMicrotasks = (write: () => void): void => queueMicrotask(() => process.nextTick(write));
+
 type Stream = ClientDuplexStream<Buffer, pb.PeerFrame>;
 
 type State =
@@ -195,6 +201,7 @@ export class OutgoingStream {
       (message, done) => stream.write(message, done),
       this.limits.peerQueue,
       this.env.clock.monotonicMs,
+      afterMicrotasks,
     );
     this.#failures = 0;
     this.#foundAt = this.address;
