@@ -16,7 +16,7 @@ import type { Site } from './site.js';
 const CALLS = 1_000;
 const TURNS = 400;
 const CHANGES = 20;
-const PAGE = 1_000;
+const PAGE = 5_000;
 const PREFIX = 'bench/';
 const END = 'bench0';
 

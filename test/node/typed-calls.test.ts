@@ -301,7 +301,7 @@ it('a malformed or oversized call names its field, and changes nothing', async (
     ['text', () => call(node, KEYS.put, { key, text: 'a', value: Buffer.of(1) })],
     ['ttl_ms', () => call(node, KEYS.put, { key, ttlMs: 2 ** 60 })],
     ['request_id', () => call(node, KEYS.put, { key, requestId: 'a b' })],
-    ['limit', () => call(node, KEYS.scan, { limit: 1_001 })],
+    ['limit', () => call(node, KEYS.scan, { limit: 5_001 })],
     ['start', () => call(node, KEYS.scan, { start: long })],
     ['transaction', () => call(node, KEYS.txn, {})],
     ['success[1].action', () => call(node, KEYS.txn, { success: [{ key, put: {} }, { key }] })],

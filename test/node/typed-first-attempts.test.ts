@@ -1,5 +1,6 @@
 /** Tests when a typed call needs a client, and how the client takes over from the attempt that the node makes without one. */
 import { expect, it, vi } from 'vitest';
+import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { KEYS } from '../../src/proto/services.js';
@@ -77,6 +78,18 @@ it.each([
     }
     expect(pages).toEqual(expected);
   }
+});
+
+it('a page of a Scan can have more than a thousand keys, with and without a client', async () => {
+  const { node } = await start();
+  const keys = Array.from({ length: 1_010 }, (_, n) => `{t}${String(n).padStart(4, '0')}`);
+  for (let at = 0; at < keys.length; at += 10)
+    await call(node, KEYS.txn, { success: keys.slice(at, at + 10).map((key) => ({ key, put: {} })) });
+  const request = { prefix: '{t}', limit: 1_005 };
+  const direct = await call(node, KEYS.scan, request);
+  vi.spyOn(node.services.kv, 'scan').mockRejectedValueOnce(new RailkvError('SERVER_BUSY', 'busy'));
+  for (const { pairs, nextStart } of [direct, await call(node, KEYS.scan, request)])
+    expect([pairs.map(({ key }) => key), nextStart]).toEqual([keys.slice(0, 1_005), keys[1_005]]);
 });
 
 it('a Get, Scan or Put needs no client, and other calls that follow each other share one', async () => {

@@ -81,11 +81,11 @@ export class DirectKeys {
     call: DirectCall,
     request: pb.ScanKeysRequest,
   ): Promise<pb.ScanKeysResponse.$Properties | undefined> {
-    const limit = checkedLimit(request);
+    const size = { limit: 1, largerLimit: checkedLimit(request) };
     const { from, to } = boundsOf(rangeOf(request));
     const route = to === '' || isBefore(from, to) ? this.#routeOf(plainKey(from)) : undefined;
     const page = await this.#read(call, KV.scan.path, route, request.read, (fields, deadlineMs) =>
-      this.kv.scan(call.caller, new pb.KvScanRequest({ from, to, limit, ...fields }), deadlineMs),
+      this.kv.scan(call.caller, new pb.KvScanRequest({ from, to, ...size, ...fields }), deadlineMs),
     );
     if (route === undefined || page === undefined) return undefined;
     // A page that reaches the end of its group is filled from the next group.

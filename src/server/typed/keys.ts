@@ -12,11 +12,10 @@ import { keyProblem, ttlProblem, txnProblem, valueProblem } from '../../proto/kv
 import type { KEYS } from '../../proto/services.js';
 import type { KeyRange } from '../../rules/cluster/range-map.js';
 import { countProblem } from '../../store/tickets/commands/validation/field-rules.js';
-import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../../store/tickets/limits.js';
+import { SCAN_LARGER_LIMIT_MAX, SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../../store/tickets/limits.js';
 import type { WatchResponse } from './shared-watches.js';
 import { check, commandOptions, type Handlers } from './typed-call.js';
 
-const SCAN_LIMIT_MAX = 1_000;
 /** The SDK's operators, by their numbers in KvCondition.Operator. */
 const OPERATORS = ['=', '!=', '<', '>'] as const;
 
@@ -81,7 +80,7 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
 
 /** Returns the page size of a Scan. */
 export function checkedLimit({ limit }: pb.ScanKeysRequest): number {
-  check(countProblem('limit', limit, 0, SCAN_LIMIT_MAX));
+  check(countProblem('limit', limit, 0, SCAN_LARGER_LIMIT_MAX));
   return limit || SCAN_LIMIT_DEFAULT;
 }
 
