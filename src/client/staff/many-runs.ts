@@ -55,7 +55,8 @@ export class ManyRuns {
   }
 
   async report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport> {
-    const { dates, isByTravel, perClass, firstDate, mayHaveOrders, includes } = selectionOf(request);
+    const { dates, isByTravel, perClass, onlyLoads, firstDate, mayHaveOrders, includes } =
+      selectionOf(request);
     const read = readOf(request);
     const all = new SalesTally();
     const sellers = new SellerTallies(() => new SalesTally());
@@ -67,9 +68,13 @@ export class ManyRuns {
         summaries.push(run);
     await eachRun(summaries.filter(mayHaveOrders), request, async (summary) => {
       const { run, cancelled = false } = summary;
-      const orders = (await this.#orders(summary, read)).filter(includes);
+      // The two reads are concurrent, so that they share a message and a ReadIndex round.
+      const [listed, seats] = await Promise.all([
+        onlyLoads ? [] : this.#orders(summary, read),
+        isByTravel ? this.#seats(summary, perClass, read) : { segments: [] },
+      ]);
+      const orders = listed.filter(includes);
       if (!isByTravel && orders.length === 0) return;
-      const seats = isByTravel ? await this.#seats(summary, perClass, read) : { segments: [] };
       const tally = new SalesTally();
       for (const order of orders) for (const each of [tally, all, sellers]) each.add(order);
       runs.push({ run, cancelled, ...tally.totals, ...seats, ...loadOf(seats.segments) });
@@ -195,6 +200,7 @@ interface Selection {
   readonly dates: readonly (string | undefined)[];
   readonly isByTravel: boolean;
   readonly perClass: boolean;
+  readonly onlyLoads: boolean;
   /** The earliest date of a run that may have selected orders. */
   readonly firstDate: string;
   readonly mayHaveOrders: (run: RunSummary) => boolean;
@@ -203,7 +209,7 @@ interface Selection {
 
 function selectionOf(period: ReportPeriod): Selection {
   if ('date' in period) {
-    const { date, days = 1, perClass = false } = period;
+    const { date, days = 1, perClass = false, onlyLoads = false } = period;
     if (!Number.isInteger(days) || days < 1 || days > REPORT_DAYS_MAX)
       throw new RailkvError('INVALID_REQUEST', `days must be a whole number from 1 to ${REPORT_DAYS_MAX}`);
     const dates =
@@ -214,6 +220,7 @@ function selectionOf(period: ReportPeriod): Selection {
       dates,
       isByTravel: true,
       perClass,
+      onlyLoads,
       firstDate: date,
       mayHaveOrders: () => true,
       includes: () => true,
@@ -229,6 +236,7 @@ function selectionOf(period: ReportPeriod): Selection {
     dates: [undefined],
     isByTravel: false,
     perClass: false,
+    onlyLoads: false,
     firstDate: firstDateOnSale(placedFromMs),
     // No order is placed after a run has arrived, so a run that arrived before the period can be skipped. An amended run is
     // always read, because its arrival time may have been later when its orders were placed.

@@ -21,6 +21,11 @@ export type ReportPeriod =
       readonly days?: number;
       /** Adds `RunReport.classes`. It takes one more read for each run without orders. */
       readonly perClass?: boolean;
+      /**
+       * Reads no orders, so that the report has only the loads.
+       * @internal
+       */
+      readonly onlyLoads?: boolean;
     }
   | { readonly placedFromMs: number; readonly placedUntilMs: number };
 

@@ -130,8 +130,11 @@ async function report(values: OptionsOf<typeof addReport>, invocation: Invocatio
       json: { date, days, by, timezone, ...cashJson(cash), archivedLines: missing(cash.archivedLines) },
     };
   }
+  const onlyLoads = perClass && values.output !== 'json';
   const period =
-    by === 'travel' ? { date, days, perClass } : { placedFromMs: day.fromMs, placedUntilMs: day.untilMs };
+    by === 'travel'
+      ? { date, days, perClass, onlyLoads }
+      : { placedFromMs: day.fromMs, placedUntilMs: day.untilMs };
   const sales = await readRuns(line, invocation, (options) => reports.report({ ...options, ...period }));
   const heading =
     by === 'sale'
