@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
-import { lineKey, prefixEnd } from '../../../proto/keys.js';
+import { lineKey, plainKey, prefixEnd } from '../../../proto/keys.js';
 import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import { testEnv } from '../../../store/testing/world.js';
 import { type DecodedEntry, decodeCommandEntry } from '../../../store/tickets/commands/command-entry.js';
@@ -205,7 +205,8 @@ describe('an entry', () => {
       joinRound: () => true,
       waitsForCut: () => false,
       waitsForCheckpoint: () => false,
-      propose: (data: Uint8Array) => {
+      isNodeBusy: false,
+      propose: (data: Uint8Array, _waiter?: unknown, _isLazy?: boolean) => {
         if (log.answer === 'ok') entries.push(decodeCommandEntry(data)!);
         return log.answer;
       },
@@ -245,6 +246,26 @@ describe('an entry', () => {
     expect(sizes()).toEqual([1, 64]);
     replica.inFlight.unapplied = 0;
     expect(sizes()).toEqual([1, 64, 1]);
+  });
+
+  it.each([
+    [7, false, false],
+    [8, false, true],
+    [8, true, false],
+  ])('with %i commands on plain keys (busy node: %s) is lazy: %s', (count, isNodeBusy, isLazy) => {
+    const { proposals, replica } = leading();
+    proposals.offer();
+    replica.meta.range = { start: Uint8Array.from(plainKey('')), end: new Uint8Array(0) };
+    replica.isNodeBusy = isNodeBusy;
+    const propose = vi.spyOn(replica, 'propose');
+    const commands = Array.from({ length: count }, (_, sequence) => {
+      const put = { requestId: `put-${sequence}`, notAfterMs: 1_000, kvPut: { key: 'k' } };
+      return new pb.SequencedCommand({ sequence, command: pb.Command.encode(put).finish() });
+    });
+    const deadlineMs = Number.POSITIVE_INFINITY;
+    proposals.submit({ caller: 'alice', seller: '', role: 'keys', commands, deadlineMs, reply: () => {} });
+    proposals.offer();
+    expect(propose.mock.calls.map((call) => call[2])).toEqual([isLazy]);
   });
 
   it('records the seller beside the buyer, for audits', () => {
