@@ -1,15 +1,15 @@
-/** The notifications and the ticket checks of one train. A size of 1 has one buyer with a webhook, and five tickets. */
+/** The notifications and the ticket checks of one train. A size of 1 has one buyer with a webhook, one with an e-mail address, and five tickets. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { BarcodeVerifier, type RunKey, type RunPlan } from '../../src/client/index.js';
+import { BarcodeVerifier, type RunKey, type RunPlan, type Trip } from '../../src/client/index.js';
 import { newWebhookSecret } from '../../test/cluster/railway-processes.js';
 import { eventually } from '../../test/eventually.js';
 import { times } from './meter.js';
-import { type Purchase, payThroughSdk, untilSold } from './purchases.js';
+import { checkOut, type Purchase, payThroughSdk, untilSold } from './purchases.js';
 import { CLASS, isSameRun, type Railway } from './railway.js';
 
 const PARTY = 5;
@@ -69,6 +69,19 @@ export async function measurePassengers(railway: Railway, spared: RunKey): Promi
     SDK: (n) => messages.list({ buyer: buyerOf(n) }),
   });
   await measureChecks(railway, plan, sold);
+  await measureMails(railway, offer);
+}
+
+async function measureMails({ meter, site, size }: Railway, offer: Trip): Promise<void> {
+  const buyerOf = (n: number): string => `mailed-${n}`;
+  await times(size, (n) =>
+    site.client.orders.setContact({ email: `${buyerOf(n)}@buyer.example` }, { buyer: buyerOf(n) }),
+  );
+  await meter.measure('passengers: orders with an e-mail', 'SDK', async () => {
+    const before = site.mails;
+    await times(size, async (n) => untilSold(site, await checkOut(site, offer, buyerOf(n))));
+    await eventually('the e-mails', () => site.mails >= before + size, POLL_MS);
+  });
 }
 
 const staffPath = (page: string, { run }: RunPlan): string =>

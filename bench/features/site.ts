@@ -1,7 +1,9 @@
 /** A cluster with its services and a gateway, and a way to call it through each interface. */
 import { execFile } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import {
@@ -11,6 +13,7 @@ import {
   Metadata,
   type MethodDefinition,
 } from '@grpc/grpc-js';
+import { SMTPServer } from 'smtp-server';
 import type { RailkvClient } from '../../src/client/index.js';
 import { freePorts, mainOf } from '../../test/cluster/node-processes.js';
 import { ServerProcess } from '../../test/cluster/server-process.js';
@@ -32,6 +35,17 @@ export class Site {
   shop!: HttpClient;
   console!: HttpClient;
   staff!: HttpClient;
+  /** The number of e-mails that the services have sent. */
+  mails = 0;
+  readonly #mailServer = new SMTPServer({
+    disabledCommands: ['STARTTLS', 'AUTH'],
+    disableReverseLookup: true,
+    onData: (message, _, done) =>
+      void message.resume().once('end', () => {
+        this.mails += 1;
+        done();
+      }),
+  }).on('error', () => {});
   readonly #others: ServerProcess[] = [];
   readonly #grpc: readonly Client[];
   readonly #caller = new Metadata();
@@ -88,7 +102,11 @@ export class Site {
     writeFileSync(barcodeKeyFrom, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 });
     writeFileSync(this.barcodeKeys, publicKey.export({ type: 'spki', format: 'pem' }));
     writeFileSync(this.rules, DEFAULT_RULES);
-    const settings = { rules: this.rules, barcodeKeyFrom };
+    const listener = this.#mailServer.listen(0, '127.0.0.1');
+    await once(listener, 'listening');
+    const { port } = listener.address() as AddressInfo;
+    const mail = { server: `smtp://127.0.0.1:${port}`, from: 'tickets@railway.example' };
+    const settings = { rules: this.rules, barcodeKeyFrom, mail };
     const { client, services } = await startServices(directory, dist, nodes, feed, settings);
     this.#others.push(...services);
     await client.close();
@@ -183,5 +201,6 @@ export class Site {
 
   async #stopRailway(): Promise<void> {
     await Promise.all(this.#others.splice(0).map((each) => each.end('SIGTERM')));
+    this.#mailServer.close();
   }
 }
