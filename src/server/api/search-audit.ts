@@ -7,6 +7,7 @@ import { AUDIT_RECORDS_MAX } from '../../rules/cluster/audit-search.js';
 
 /** One log with its rotated files. */
 export interface AuditFiles {
+  /** Yields the content of each file, which the next one may overwrite. */
   newestFirst(sinceMs: number): AsyncIterable<Buffer>;
 }
 

@@ -93,18 +93,22 @@ export class RotatingFile {
   /**
    * Yields the content of the file and of its rotated files, newest first. A rotation moves a file only to a name that is read later,
    * so none is missed, and its inode shows that it has been read.
+   * Each content may be overwritten by the next.
    * @param sinceMs Files whose last line is older are left out.
    */
   async *newestFirst(sinceMs: number): AsyncIterable<Buffer> {
     await this.#enqueue(() => this.#write());
     const seen = new Set<bigint>();
+    // The files share one buffer, because filling new memory costs more than searching it.
+    let buffer = Buffer.alloc(0);
     for await (const path of this.#pathsNewestFirst()) {
       await using file = await open(path, 'r').catch(unless('ENOENT'));
       if (file === undefined) continue;
-      const { ino, mtimeMs } = await file.stat({ bigint: true });
+      const { ino, mtimeMs, size } = await file.stat({ bigint: true });
       if (seen.has(ino) || mtimeMs + MTIME_ERROR_MS < sinceMs) continue;
       seen.add(ino);
-      yield await file.readFile();
+      if (size > buffer.length) buffer = Buffer.allocUnsafe(Number(size));
+      yield await readInto(buffer, file);
     }
   }
 
@@ -247,3 +251,14 @@ const unless =
   (error: unknown): undefined => {
     if (!codes.some((code) => hasCode(error, code))) throw error;
   };
+
+/** @returns The part of the buffer that the file has filled. */
+async function readInto(buffer: Buffer, file: FileHandle): Promise<Buffer> {
+  let length = 0;
+  while (length < buffer.length) {
+    const { bytesRead } = await file.read(buffer, length, buffer.length - length, length);
+    if (bytesRead === 0) break;
+    length += bytesRead;
+  }
+  return buffer.subarray(0, length);
+}
