@@ -53,7 +53,8 @@ const PROTOCOL = 7;
  *   and `keepsChecksUndone`. A hold can be extended, an order can have its seller's own reference and amount, a run can have a source,
  *   and one command can delete a page of plain keys.
  * - 24: the format of level 33. A run records what its source last said, and is off sale while a change of that is not applied.
- *   An order's history marks the tickets that a chargeback has ended.
+ *   An order's history marks the tickets that a chargeback has ended. An entry's work is bounded. Coaches have plans and compartments,
+ *   blocks have an access, and an order can count against a named limit.
  *
  * Every release writes format 1 for timers and digest points, and 2 or 10 for splits, so these numbers also name a kind of entry.
  */
