@@ -35,6 +35,10 @@ it.each(KINDS)('a program for 0.10 finds all that %s.json records, except for th
   expect(differences(kind).filter((line) => !BROKEN.includes(line))).toEqual([]);
 });
 
+it.each(KINDS)('a program for 0.11 finds all that %s.json records', (kind) => {
+  expect(breaksBetween(read(RELEASES, '0.11.0', `${kind}.json`), read(current, `${kind}.json`))).toEqual([]);
+});
+
 it('lists no break of the surface that has not happened', () => {
   expect(KINDS.flatMap(differences)).toEqual(expect.arrayContaining(BROKEN));
 });
