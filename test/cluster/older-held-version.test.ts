@@ -1,4 +1,4 @@
-/** Opens what releases 0.6 to 0.10 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
+/** Opens what releases 0.6 to 0.11 wrote: three killed nodes that know each other's boot ids, a held cluster level, and a continuous backup. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -16,7 +16,7 @@ const POLL = { timeout: START_MS_MAX, interval: 250 };
 
 afterEach(useRealClock);
 
-async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
+async function expectWhole(old: OlderFixture, script: Script, level: number): Promise<void> {
   const status = async (): Promise<unknown> => (await old.run('status')).json;
   // Any replica may respond to a read.
   const read = (): Promise<void> => old.replay(script.reads, [...PASSING, 'nodeId']);
@@ -24,7 +24,7 @@ async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
   await old.serve();
   await expect.poll(status, POLL).toMatchObject({ levelHeld: true, nodes });
   await read();
-  expect(await status()).toMatchObject({ level: FLOOR_LEVEL });
+  expect(await status()).toMatchObject({ level });
   await old.done('level release');
   await expect.poll(status, POLL).toMatchObject({ level: VERSIONS.level, levelHeld: false });
   await read();
@@ -37,28 +37,34 @@ async function expectWhole(old: OlderFixture, script: Script): Promise<void> {
   await old.stopAndAudit();
 }
 
-const COMMITS = ['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8', '1f7910f0'];
+/** The commits, and the levels at which their data is held. */
+const COMMITS = [
+  ...['ba68ff37', 'a74bfaa5', '193552e1', 'b520e9d8', '1f7910f0'].map(
+    (commit) => [commit, FLOOR_LEVEL] as const,
+  ),
+  ['751ed663', 33] as const,
+];
 
-describe.each(COMMITS)('of commit %s', (commit) => {
-  // CI opens the directories of every release, but restores only the snapshot and the backup of the newest.
-  const restoring = { tags: commit === COMMITS.at(-1) ? [] : ['campaign'] };
+describe.each(COMMITS)('of commit %s', (commit, level) => {
+  // CI opens the directories of every release, but restores only the snapshot and the backup of the previous one.
+  const restoring = { tags: commit === '1f7910f0' ? [] : ['campaign'] };
   const script = scriptOf(commit) as Script;
   beforeEach(() => setClock(script.endedMs));
 
   it('the directories of killed nodes open with all their data, and stay at the floor until the level is released', async () => {
-    await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script);
+    await expectWhole(await OlderFixture.unpackFor(3, commit, ['data']), script, level);
   });
 
   it('a snapshot is restored with all its data and the hold', restoring, async () => {
     const old = await OlderFixture.unpack(commit, 'snapshot');
     await old.restoreSnapshot();
-    await expectWhole(old, script);
+    await expectWhole(old, script, level);
   });
 
   it('a continuous backup is restored with the changes that followed its base', restoring, async () => {
     const old = await OlderFixture.unpack(commit, 'backup', 'keys');
     await old.done('backup restore --target ./backup --key-from ./keys/backup.key --config cluster.yaml');
-    await expectWhole(old, script);
+    await expectWhole(old, script, level);
   });
 });
 
