@@ -372,6 +372,16 @@ describe('a run that contradicts its feed', () => {
     });
   beforeEach(() => importFeed());
 
+  it('is not sent to an import once it is under way, and its advice puts it on sale again', async () => {
+    nowMs = (await read(1)).dayStartMs + 8.1 * 3_600_000;
+    setTrains({ 1: LATE_AT_D });
+    expect((await importFeed(AMEND)).stdout).toContain('it has departed');
+    const [problem] = await problems();
+    expect(problem?.next).toMatch(/^to sell a train as it is: .* --train ICE1 .* --keep run; .*run amend/);
+    expect((await resolve(1, 'run')).code).toBe(EXIT.ok);
+    expect(await problems()).toEqual([]);
+  });
+
   it('is off sale without --amend, in searches and after a restart, until the feed takes the change back', async () => {
     await tickets.setSale(key(2), false);
     setTrains({ 1: [], 2: LATE_AT_D, 3: LATE_AT_D });

@@ -26,7 +26,10 @@ export function outdatedRunProblems(
 ): Problem[] {
   const runs = unsettled.filter(({ arrivalMs }) => arrivalMs > nowMs);
   return [
-    ...offSaleProblems(runs.filter(({ sourceChange }) => sourceChange)),
+    ...offSaleProblems(
+      runs.filter(({ sourceChange }) => sourceChange),
+      nowMs,
+    ),
     ...shiftProblems(
       runs.filter(({ dayStartErrorMs }) => dayStartErrorMs),
       canRepair,
@@ -34,7 +37,7 @@ export function outdatedRunProblems(
   ];
 }
 
-function offSaleProblems(runs: readonly RunSummary[]): Problem[] {
+function offSaleProblems(runs: readonly RunSummary[], nowMs: number): Problem[] {
   const first = runs.find(({ sourceChange }) => sourceChange === 'conflict') ?? runs[0];
   if (first === undefined) return [];
   const causes = [...Map.groupBy(runs, ({ sourceChange }) => sourceChange!)].map(
@@ -42,10 +45,15 @@ function offSaleProblems(runs: readonly RunSummary[]): Problem[] {
   );
   const { line, train, date } = first.run;
   const resolve = `railkv run resolve --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --keep`;
+  // An import changes no run that has departed.
+  const isAhead = ({ departureMs }: RunSummary): boolean => departureMs > nowMs;
   const steps = [
-    runs.some(({ sourceChange }) => sourceChange !== 'conflict') && `to apply the changes: ${IMPORT} --amend`,
+    runs.some((each) => each.sourceChange !== 'conflict' && isAhead(each)) &&
+      `to apply the changes: ${IMPORT} --amend`,
     `to sell a train as it is: ${resolve} run`,
+    !runs.every(isAhead) && 'to change a train that has departed: railkv run amend or railkv run cancel',
     first.sourceChange === 'conflict' &&
+      isAhead(first) &&
       `to let the next import replace the change by staff: ${resolve} timetable`,
   ];
   return [
