@@ -269,7 +269,7 @@ export function renderOrder(view: OrderView, colours: Colours): string {
     ...[...seatingLines(order), ...amendments(view), ...linkLines(view)].map(
       ([label, text]) => `${colours.yellow(`${label}:`)} ${text}\n`,
     ),
-    signsOf(order) && `train: ${signsOf(order)}\n`,
+    signsOf(order) && `service: ${signsOf(order)}\n`,
     ...onRequest(order).map((what) => `${colours.yellow('on request:')} ${what}\n`),
     ...refundLines(view).map((what) => `refund: ${what}\n`),
     `order ${colours.bold(order.reference)}\n`,
