@@ -222,7 +222,8 @@ describe('the SDK', () => {
     expect(await buy({ offer: { ...offer, to: { station: 'AOH', stop: 60 } } })).toBe('STATION_NOT_FOUND');
     expect(await buy({ offer: { ...offer, run: { ...run!, line: 'nowhere' } } })).toBe('LINE_NOT_FOUND');
     expect(await buy({ passengers: [] })).toBe('INVALID_REQUEST');
-    expect(await buy({ passengers: ['1', '2', '3', '4', '5', '6'] })).toBe('INVALID_REQUEST');
+    const crowd = Array.from({ length: 101 }, (_, at) => `passenger-${at}`);
+    expect(await buy({ passengers: crowd })).toBe('INVALID_REQUEST');
     expect(await buy({ requestId: 'with blanks' })).toBe('INVALID_REQUEST');
     expect(await reasonOf(cluster.connect({ caller: '' }))).toMatch(/INVALID_REQUEST|UNAUTHENTICATED/);
     expect(await reasonOf(cluster.connect({ cluster: 'another' }))).toBe('WRONG_CLUSTER');

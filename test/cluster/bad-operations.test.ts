@@ -108,7 +108,7 @@ describe('an operation', () => {
       'on an unknown line',
       ['line', 'show', 'nowhere'],
       1,
-      /no line nowhere \(LINE_NOT_FOUND\)\n next: .*line-1/,
+      /no line nowhere: it has line-1.* \(LINE_NOT_FOUND\)\n next: .*timetable list/,
     ],
     [
       'on an unknown operator: show',

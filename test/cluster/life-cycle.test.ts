@@ -83,7 +83,7 @@ it('sells a chosen seat, follows a delay, and finds the order in the archive', a
   await cluster.printed(/^message to ann: Delay of your train/m);
   expect(await stop(follower)).toBe(0);
   expect(await run(`passengers ${G1}`)).toMatch(/2B +second +B +child .* on time +\+20 min +sold/);
-  await until(async () => /delayed +notified/.test(await run(`order ${ORDER}`)));
+  await until(async () => /delayed +20 min late +notified/.test(await run(`order ${ORDER}`)));
   expect(await stop(cluster)).toBe(0);
 
   onTestFinished(useRealClock);

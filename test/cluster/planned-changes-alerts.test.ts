@@ -72,8 +72,7 @@ describe.skipIf(lacksProgram('prometheus --version'))('a real Prometheus', () =>
     await gateway.server.untilReady();
     const prometheus = await startPrometheus(directory);
     const watchAll = (): void => prometheus.watch([gateway.http, ...nodes.nodes.map(({ http }) => http)]);
-    const untilHealthy = () =>
-      eventually('a healthy status', async () => (await cluster.cli.run('status')).code === 0);
+    const untilHealthy = () => eventually('a healthy status', () => cluster.cli.done('status'));
     /** Waits until Prometheus has a status that was read after this call. */
     const untilSeen = (expr: string) =>
       prometheus.until(

@@ -168,7 +168,12 @@ export class Cluster {
     // A scene that imports the sample may add trains to it, which only a copy of the sample fares prices.
     const packaged = join(projectRoot, 'examples/sample-fares');
     const sampleFares = options.days === undefined ? packaged : join(directory, 'sample-fares');
-    if (sampleFares !== packaged) cpSync(packaged, sampleFares, { recursive: true });
+    if (sampleFares !== packaged) {
+      cpSync(packaged, sampleFares, { recursive: true });
+      // The scenes' layout has no berths, and a row for a class that no train has is a problem in the status.
+      const rates = join(sampleFares, 'rates.csv');
+      writeFileSync(rates, readFileSync(rates, 'utf8').replaceAll(/^(couchette|sleeper),.*\n/gm, ''));
+    }
     const config = processes.configWith('services', {
       clusterId,
       fares: file('fares.csv', options.fares) ?? sampleFares,
