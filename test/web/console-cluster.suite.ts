@@ -103,7 +103,9 @@ describe('the console of a secure cluster with a node that was killed', () => {
     async (query) => {
       const explained = async () => textOf(await page(`/runs/seats?${query}&date=2026-12-01`));
       await expect.poll(explained, PATIENTLY).not.toContain('Waiting for the cluster');
-      expect(await explained()).toMatch(/^status 40[04]: .* could not be read/);
+      expect(await explained()).toMatch(
+        /^status (404: .* This does not exist|400: .* The request is invalid): .*; check the address$/,
+      );
     },
   );
 });

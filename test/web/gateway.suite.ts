@@ -117,7 +117,7 @@ it("lets the gateway's certificate neither buy at a node nor order for itself", 
 });
 
 it('refuses to run a shop with a certificate that has more rights', async () => {
-  const started = cluster.addGateway('--shop-cert', 'certs/seller.crt');
+  const started = cluster.addGateway({ 'shop-cert': 'certs/seller.crt' });
   await expect(started).rejects.toThrow('the shop needs a certificate with the role shop');
 });
 
@@ -147,7 +147,7 @@ it('serves HTTPS under a path prefix, and exits with 0 on SIGTERM', async () => 
   const address = `127.0.0.1:${await freePort()}`;
   const web = { cert: 'certs/service.crt', key: 'certs/service.key', publicUrl: `https://${address}/rail` };
   writeFileSync(join(cluster.directory, 'https.yaml'), stringify({ ...parse(read('secure.yaml')), web }));
-  const { shop, process } = await cluster.addGateway('--config', 'https.yaml', '--shop', address);
+  const { shop, process } = await cluster.addGateway({ config: 'https.yaml', shop: address });
   expect(shop).toBe(web.publicUrl);
   const response = await new Promise<IncomingMessage>((resolve, reject) =>
     get(`${shop}/`, { ca: read('certs/client-ca.crt') }, resolve).on('error', reject),

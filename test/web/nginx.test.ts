@@ -282,7 +282,7 @@ describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
     onTestFinished(() => cluster.stop());
     const ports = await freePorts(6);
     const gateways = await Promise.all(
-      ports.slice(2).map((port) => cluster.addGateway('--shop', `127.0.0.1:${port}`)),
+      ports.slice(2).map((port) => cluster.addGateway({ shop: `127.0.0.1:${port}` })),
     );
     const site = await startNginx(
       folder,
@@ -306,7 +306,7 @@ describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
         gateways.splice(0, 2).map(async ({ shop, process }) => {
           process.child.kill(signal);
           await process.ended;
-          await cluster.addGateway('--shop', new URL(shop).host);
+          await cluster.addGateway({ shop: new URL(shop).host });
         }),
       );
       // The manual asks for this pause, in which nginx tries the restarted gateways again.
@@ -340,7 +340,7 @@ describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
     };
     const cluster = await startWebCluster({ web, args: ['--no-sample'] });
     onTestFinished(() => cluster.stop());
-    const second = await cluster.addGateway('--shop', gateways[1] ?? '');
+    const second = await cluster.addGateway({ shop: gateways[1] ?? '' });
     const site = await startNginx(
       folder,
       ports,

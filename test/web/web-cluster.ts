@@ -41,8 +41,10 @@ export interface WebCluster {
   run(...args: string[]): Promise<Said>;
   /** Connects an SDK client, which `stop` closes. On an insecure cluster the role is only the caller's name. */
   connect(role?: CallerRole): Promise<RailkvClient>;
-  /** Starts one more gateway with the shop and the API, which `stop` ends. */
-  addGateway(...args: string[]): Promise<{ readonly shop: string; readonly process: Watched }>;
+  /** Starts one more gateway with the shop and the API, which `stop` ends. The options replace the default ones. */
+  addGateway(
+    options?: Readonly<Record<string, string>>,
+  ): Promise<{ readonly shop: string; readonly process: Watched }>;
   /** Stops every process and removes the folder. */
   stop(): Promise<void>;
 }
@@ -71,7 +73,8 @@ export async function startWebCluster(options: WebClusterOptions = {}): Promise<
   ];
   writeFileSync(join(directory, 'cluster.yaml'), lines.join('\n'));
 
-  const config = ['--config', secure ? 'secure.yaml' : 'cluster.yaml'];
+  const file = secure ? 'secure.yaml' : 'cluster.yaml';
+  const config = ['--config', file];
   const place = { cwd: directory, env: { RAILKV_CALLER: DEFAULT_BUYER } };
   const start = railkv(['start', ...(secure ? ['--secure'] : []), ...(options.args ?? [])], place);
   const gateways: Watched[] = [];
@@ -116,9 +119,10 @@ export async function startWebCluster(options: WebClusterOptions = {}): Promise<
         clients.push(client);
         return client;
       },
-      async addGateway(...args) {
-        const free = ['--shop', '127.0.0.1:0', '--http', '127.0.0.1:0'];
-        const process = railkv(['web', ...config, '--only', 'shop', ...free, ...args], place);
+      async addGateway(options) {
+        const all = { config: file, only: 'shop', shop: '127.0.0.1:0', http: '127.0.0.1:0', ...options };
+        const args = Object.entries(all).flatMap(([name, value]) => [`--${name}`, value]);
+        const process = railkv(['web', ...args], place);
         gateways.push(process);
         const [, shop = ''] = await process.printed(/^ready: shop (\S+)\/ /m);
         return { shop, process };
