@@ -40,8 +40,8 @@ export class OperatorCli {
     return JSON.parse(out) as Status;
   }
 
-  /** Replaces nodes that a recovery has declared lost with nodes of the project's own build, and waits until the cluster is healthy. */
-  async replace(lost: readonly string[], joining: readonly string[]): Promise<void> {
+  /** Replaces nodes that a recovery has declared lost with nodes of the project's own build. */
+  async beginReplacing(lost: readonly string[], joining: readonly string[]): Promise<void> {
     const { nodes } = this;
     for (const id of joining) {
       nodes.upgraded.add(id);
@@ -49,7 +49,16 @@ export class OperatorCli {
       await nodes.ready([id]);
     }
     for (const id of lost) await this.done('node', 'decommission', id, '--yes');
-    await this.until('the cluster is healthy', ({ problems }) => problems.length === 0);
+  }
+
+  /** Like `beginReplacing`, but waits until the cluster is healthy. */
+  async replace(lost: readonly string[], joining: readonly string[]): Promise<void> {
+    await this.beginReplacing(lost, joining);
+    await this.untilHealthy();
+  }
+
+  untilHealthy(): Promise<void> {
+    return this.until('the cluster is healthy', ({ problems }) => problems.length === 0);
   }
 
   /** Waits until a node responds, which it does even if none of its groups has a leader. */

@@ -67,12 +67,13 @@ const loseThreeDisks: Step = async (stage) => {
   await stage.done('recover', 'plan', '--lost', lost.join(), '--out', 'plan-2.json');
   await stage.done('recover', 'apply', 'plan-2.json', '--yes');
   await eventually('the recovery to end', () => cluster.cli.done('recover', 'verify', 'plan-2.json'));
-  await stage.done('payments', 'reconcile', '--single-copy');
-  await untilNextSale(stage);
-  await cluster.cli.replace(lost, ['n8']);
+  // A group with two survivors needs no recovery, but can settle no payment until it has a third replica.
+  await cluster.cli.beginReplacing(lost, ['n8']);
   await untilWhole(stage);
   await untilAckQuorumReturns(stage);
+  await stage.done('payments', 'reconcile');
   await untilNextSale(stage);
+  await cluster.cli.untilHealthy();
 };
 
 export const RECOVERY: Scene = {
